@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -20,6 +21,8 @@ type Difference struct {
 	Weight  Weight
 	Follows bool // from a clearer difference
 	Record  bool // the place holds work, but this row may only record a failure
+	// MayCompensate is set for a whole row that only a failure writes, and that is more than a count of attempts.
+	MayCompensate bool
 
 	at      slot // without a column for a whole row
 	unused  bool // the reference has left the table as it was
@@ -66,6 +69,7 @@ func (n Noise) Compare(reference, got, seeded *Changes) []Difference {
 			c.compareMetadata(p)
 		}
 	}
+	c.comparePuts()
 	return ordered(c.found)
 }
 
@@ -163,7 +167,7 @@ func (c *comparison) untouched(r *row) bool {
 }
 
 func (c *comparison) addMissing(r *row) {
-	if r.untouched && r.Expires {
+	if r.untouched && r.hasExpiredIn(c.got) {
 		return
 	}
 	d := c.differenceAt(r, "", c.describeCount(r))
@@ -186,7 +190,7 @@ func (c *comparison) addExtra(r *row) {
 		d.Times = 1 + (got-want+each-1)/each
 	}
 	switch kind := c.table(r.place).Kind; {
-	case r.Expires && (d.unused || r.untouched): // a lock that its dead owner could not release
+	case r.untouched && r.hasExpiredIn(c.want), c.isLeftoverLock(r, d):
 		return
 	case !d.Surplus, kind == labs.ProbeSent, kind == labs.ProbeMock:
 	case c.want.rows[r.place] == nil && c.background.resembles(r): // such as the checkpoint of a later start
@@ -198,9 +202,36 @@ func (c *comparison) addExtra(r *row) {
 		}
 		d.Weight = Doubtful
 	case !c.written[d.at]:
-		d.Weight = Bookkeeping
+		d.Weight, d.MayCompensate = Bookkeeping, !c.countsAttempts(r)
 	}
 	c.found = append(c.found, d)
+}
+
+// hasExpiredIn reports whether the mere length of a run may have removed a row.
+func (r *row) hasExpiredIn(run *state) bool { return r.Expires && !r.Until.After(run.Ended) }
+
+// isLeftoverLock reports whether an extra row is a lock that its dead owner could not release. A key from the snapshot
+// or from a seed is none, because the run has not made it.
+func (c *comparison) isLeftoverLock(r *row, d Difference) bool {
+	isMadeByRun := !r.untouched && r.was == nil && !c.seedPlaces[r.place]
+	return r.Expires && d.unused && isMadeByRun
+}
+
+// countsAttempts reports whether a row holds nothing but a message's number and a count of its attempts.
+func (c *comparison) countsAttempts(r *row) bool {
+	counts := 0
+	for column, value := range r.Values {
+		_, isTime := timeOf(value, c.got.Began)
+		if isTime || column == store.ExpiryColumn || len(c.got.numbers.in(value)) > 0 {
+			continue
+		}
+		n, err := strconv.Atoi(value)
+		if isOfMessage := slices.Contains(digitRun().FindAllString(c.Message, -1), value); err != nil || n > c.got.Attempts || isOfMessage {
+			return false
+		}
+		counts++
+	}
+	return counts == 1
 }
 
 // InCounter reports whether a difference is in a counter that supplies IDs.

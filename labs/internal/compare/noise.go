@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // kind says why the tokens of a slot differ between two runs without a fault.
@@ -30,6 +31,13 @@ type mask struct {
 	kind       kind
 	sequence   int64 // tells the IDs of two sequences apart
 	same, keys []string
+	lengths    []int // of the tokens that have differed
+}
+
+// admitsID reports whether a token may be one of the generated IDs that the mask was learned from.
+func (m mask) admitsID(text string) bool {
+	isLikeThem := looksGenerated(text) || slices.Contains(m.lengths, len(text))
+	return isLikeThem && len(text) >= shortestID && !slices.Contains(m.same, text)
 }
 
 // Noise is what may differ between two runs. Its methods return a changed copy, so goroutines may share it.
@@ -46,11 +54,13 @@ type Noise struct {
 	masks      map[slot]mask
 	uneven     []slot // without a column for a whole table
 	background background
-	restarted  *state         // the idle program after a further start; nil until that is known
-	counters   []Counter      // that only supply IDs
-	offsets    map[slot]bool  // the columns that hold the offsets of a topic
-	written    map[slot]bool  // the columns and the tables that a message changes at any time
-	held       map[value]bool // the values that those rows have at any time
+	restarted  *state           // the idle program after a further start; nil until that is known
+	counters   []Counter        // that only supply IDs
+	offsets    map[slot]bool    // the columns that hold the offsets of a topic
+	written    map[slot]bool    // the columns and the tables that a message changes at any time
+	held       map[value]bool   // the values that those rows have at any time
+	passing    map[value]bool   // the words that they have only on the way, such as a placeholder for an ID
+	seedPlaces map[TableID]bool // the tables in which the seeds leave rows
 
 	steady map[eventAttribute]bool // whether it has been the same in all runs without a fault
 }
@@ -77,7 +87,7 @@ func (n Noise) Learn(plain, varied *Changes, v Variation) Noise {
 		m, differing := mask{}, []sample(nil)
 		for _, x := range samples {
 			if x.plain != x.varied {
-				differing = append(differing, x)
+				differing, m.lengths = append(differing, x), append(m.lengths, len(x.plain), len(x.varied))
 			} else {
 				m.same, m.keys = append(m.same, x.plain), append(m.keys, x.key)
 			}
@@ -152,6 +162,8 @@ func classify(s slot, samples []sample, plain, varied *Changes, sequences []int6
 	switch shift := shiftOf(samples); {
 	case s.column == bytesColumn:
 		return someBytes, 0
+	case s.column == "content" && slices.ContainsFunc(plain.Tables[s.TableID].After, store.IsBinary): // a digest is no ID
+		return unstable, 0
 	case every(followsClock):
 		return aTime, 0
 	case every(func(x sample) bool { return plain.namesProcess(x.plain) && varied.namesProcess(x.varied) }):

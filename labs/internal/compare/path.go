@@ -24,8 +24,37 @@ func (n Noise) LearnPath(looks []*Changes, end *Changes) Noise {
 	if len(looks) > 0 {
 		n.noteExpired(looks[len(looks)-1], end)
 	}
-	n.offsets = offsetsIn(end)
+	n.offsets, n.passing = offsetsIn(end), wordsIn(looks...)
+	for word := range wordsIn(end) {
+		delete(n.passing, word)
+	}
 	return n
+}
+
+// wordsIn returns the tokens in each column of the new and the changed rows.
+func wordsIn(looks ...*Changes) map[value]bool {
+	words := map[value]bool{}
+	for _, o := range looks {
+		for p, table := range o.Tables {
+			for _, r := range table.After {
+				for column, text := range r.Values {
+					for _, t := range tokensOf(text) {
+						words[value{firstSlot(p, column), t.text}] = true
+					}
+				}
+			}
+		}
+	}
+	return words
+}
+
+// LearnSeeds takes two runs with the seeds alone. A message may remove their rows, so its own runs do not show them.
+func (n Noise) LearnSeeds(plain, varied *Changes, v Variation) Noise {
+	n.seedPlaces = map[TableID]bool{}
+	for p := range plain.Tables {
+		n.seedPlaces[p] = true
+	}
+	return n.Learn(plain, varied, v)
 }
 
 func (r *row) writes(column, value string) bool {

@@ -187,7 +187,7 @@ func (m masker) cover(r *row, s slot, column, text string) bool {
 	}
 	switch mask.kind {
 	case anID:
-		if len(text) < shortestID || slices.Contains(mask.same, text) {
+		if !mask.admitsID(text) || m.passing[value{firstSlot(r.place, column), text}] {
 			return false
 		}
 		r.ids = append(r.ids, marked[string]{s, column, cmp.Or(uuid().FindString(text), text)})

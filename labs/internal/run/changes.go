@@ -55,6 +55,9 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 func addTraffic(o *compare.Changes, r *ledger.Records) {
 	messages := ledger.MessagesOf(r.Trials)
 	o.Numbers, o.Offsets = read.Numbers(messages), slices.Sorted(maps.Values(r.Contact.Offsets))
+	for _, m := range messages {
+		o.Attempts = max(o.Attempts, m.Deliveries, m.Call.Attempts)
+	}
 	for _, i := range r.Instances {
 		o.Processes = append(o.Processes, i.Process.PID())
 	}
@@ -122,16 +125,19 @@ func (r *running) addCalls(o *compare.Changes, calls store.Table) {
 		line := call.Values["line"]
 		method, _, _ := strings.Cut(line, " ")
 		idempotent := method == http.MethodPut || method == http.MethodDelete
-		if idempotent && slices.ContainsFunc(calls.Rows[i+1:], func(later store.Row) bool { return later.Values["line"] == line }) {
-			continue
-		}
-		row := compare.RowOf([]byte(call.Values["body"]))
-		row.Values["request"] = line
 		isEvent := slices.ContainsFunc(r.Scenario.Test.Events, func(text string) bool {
 			p, _ := labs.ParseProbe(text) // the lab has been checked
 			return p.Kind == labs.ProbeMock && mock.Selects(p.Target, calls.Name, line)
 		})
 		place := compare.TableID{Store: calls.Store, Database: fmt.Sprint(method, isEvent), Name: calls.Name}
+		if method == http.MethodPut && !isEvent {
+			o.Puts = append(o.Puts, compare.Put{Mock: place, Line: line, Body: call.Values["body"]})
+		}
+		if idempotent && slices.ContainsFunc(calls.Rows[i+1:], func(later store.Row) bool { return later.Values["line"] == line }) {
+			continue
+		}
+		row := compare.RowOf([]byte(call.Values["body"]))
+		row.Values["request"] = line
 		o.Tables.Add(place, compare.Table{Kind: labs.ProbeMock, After: []store.Row{row}, Repeats: isEvent})
 	}
 }

@@ -15,6 +15,7 @@ type dialect struct {
 	begin      string // sets up a transaction
 	version    string // a text that changes with each commit
 	tables     string // the name, the quoted name and the ID of each base table
+	views      string // the same for each materialized view; may be empty
 	keys       string // the name and the type of each column of the primary key
 	references string // the constraint, the column, the other table and its column
 }
@@ -57,6 +58,8 @@ var postgresDialect = dialect{
 	tables: `SELECT ` + postgresName + `, format('%s%I.%I', CASE relkind WHEN 'r' THEN 'ONLY ' END, nspname, relname), c.oid::text
 		FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
 		WHERE relkind IN ('r', 'p') AND NOT relispartition AND nspname !~ '^(pg_|information_schema$)' ORDER BY 1`,
+	views: `SELECT ` + postgresName + `, format('%I.%I', nspname, relname), c.oid::text
+		FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'm' AND relispopulated ORDER BY 1`,
 	keys: `SELECT attname, atttypid::regtype::text FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
 		WHERE contype = 'p' AND conrelid = $1::text::oid ORDER BY array_position(conkey, attnum)`,
 	references: `SELECT conname, a.attname, ` + postgresName + `, b.attname

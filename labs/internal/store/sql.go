@@ -45,7 +45,7 @@ func (s *sqlReader) read(ctx context.Context, c *changes, thorough bool) (r resu
 		return r, fmt.Errorf("begin a transaction: %w", err)
 	}
 	defer s.tx.Rollback() //nolint:errcheck // read-only
-	tables, err := s.list(ctx)
+	tables, err := s.list(ctx, s.dialect.tables)
 	if err != nil {
 		return r, fmt.Errorf("list the tables: %w", err)
 	}
@@ -62,8 +62,8 @@ func (s *sqlReader) read(ctx context.Context, c *changes, thorough bool) (r resu
 	return r, nil
 }
 
-// list sets up the transaction, and returns the tables that exist now.
-func (s *sqlReader) list(ctx context.Context) (tables []*sqlTable, err error) {
+// list sets up the transaction, and returns the tables that some queries of the dialect list now.
+func (s *sqlReader) list(ctx context.Context, queries ...string) (tables []*sqlTable, err error) {
 	if s.dialect.begin != "" {
 		_, err = s.tx.ExecContext(ctx, s.dialect.begin)
 	}
@@ -73,9 +73,13 @@ func (s *sqlReader) list(ctx context.Context) (tables []*sqlTable, err error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := s.records(ctx, s.dialect.tables)
-	if err != nil {
-		return nil, err
+	var found []record
+	for _, query := range slices.DeleteFunc(queries, func(q string) bool { return q == "" }) {
+		more, err := s.records(ctx, query)
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, more...)
 	}
 	known, room := map[[2]string]*sqlTable{}, spareRoom
 	for _, r := range found {

@@ -2,7 +2,11 @@
 // blocks that data.
 package store
 
-import "github.com/mqlab/mqlab/labs"
+import (
+	"time"
+
+	"github.com/mqlab/mqlab/labs"
+)
 
 // Table is an SQL table, a collection, or a family of Redis keys or of files whose names differ only in their IDs.
 type Table struct {
@@ -33,6 +37,8 @@ type Row struct {
 	// of documents are columns too, as in payload.amount.
 	Values  map[string]string
 	Expires bool // the server is going to remove the row by itself
+	// Until is the time at which it does so. It is zero if that is unknown, and in all but a whole table.
+	Until time.Time `json:",omitzero"`
 }
 
 // Unread is a place that could not be read.

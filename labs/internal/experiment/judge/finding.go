@@ -28,7 +28,7 @@ func (e *experiment) finding(c comparison) Finding {
 	if !c.noSteps {
 		t.Blank = e.madeUp()
 	}
-	own := f.share(c.differences, e.suspect(c.differences))
+	own := f.share(e.weighed(c.differences, t.FaultKind()), e.suspect(c.differences))
 	for _, m := range e.messages {
 		e.complete(&m, own[m.Number], c.expectation)
 		if m.Trial == index {
@@ -56,14 +56,24 @@ func (e *experiment) complete(m *history.Message, differences []compare.Differen
 	m.Begun = m.Optional || e.usual.HasWork(e.got.Changes(), m.Number)
 }
 
+// weighed returns the differences of a fault, of which only the records of an error still count as bookkeeping.
+func (e *experiment) weighed(differences []compare.Difference, kind *fault.Kind) []compare.Difference {
+	differences = slices.Clone(differences)
+	for i, d := range differences {
+		keepsMessage := slices.ContainsFunc(e.messages, func(m history.Message) bool { return m.Place.Name == d.Place })
+		isRecord := causesError(kind) && (!d.MayCompensate || keepsMessage)
+		if d.Weight == compare.Bookkeeping && !d.InCounter() && !isRecord {
+			differences[i].Weight = compare.Doubtful
+		}
+	}
+	return differences
+}
+
 // share keeps the differences that belong to the trial as a whole, and returns the others by their messages. A row or an
 // event without a number goes to the suspect.
 func (f *Finding) share(differences []compare.Difference, suspect string) map[string][]compare.Difference {
 	own, t := map[string][]compare.Difference{}, &f.Trial
 	for _, d := range differences {
-		if d.Weight == compare.Bookkeeping && !d.InCounter() && !causesError(t.FaultKind()) {
-			d.Weight = compare.Doubtful
-		}
 		if isSideEffect(d, differences[0]) {
 			continue
 		}
@@ -75,6 +85,9 @@ func (f *Finding) share(differences []compare.Difference, suspect string) map[st
 			t.Experiment.Bookkeeping = withDifference(t.Experiment.Bookkeeping, d)
 		case d.Weight == compare.Doubtful:
 			why := fmt.Sprintf("after the fault %q, %s", t.Fault.Name, d.Text)
+			if d.MayCompensate && d.Got != "" {
+				why += "; only a failure writes the row " + d.Got
+			}
 			f.Gaps = WithGaps(f.Gaps, []history.Gap{{Place: d.Place, Why: why, Differs: true, Work: d.Record}})
 		case d.Number == "":
 			t.Totals = withDifference(t.Totals, d)

@@ -159,9 +159,9 @@ func (j *Judge) learnNoise(runs *faultless) {
 		LearnBackground(runs.idle.Changes(), runs.idleVaried.Changes()).
 		LearnPath(u.Path, u.End).
 		Learn(u.End, runs.varied.Changes(), runs.varied.Variation)
-	if j.Seeded { // a message may remove the rows that have generated IDs
+	if j.Seeded {
 		u.Seeded = runs.seeded.Changes()
-		u.Noise = u.Learn(u.Seeded, runs.seededVaried.Changes(), runs.seededVaried.Variation)
+		u.Noise = u.LearnSeeds(u.Seeded, runs.seededVaried.Changes(), runs.seededVaried.Variation)
 	}
 	j.usual = u
 	j.needsTicks = runs.quick.End() != nil && len(u.Compare(u.End, runs.quick.Changes(), nil)) > 0
