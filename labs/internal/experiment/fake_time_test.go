@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"reflect"
 	"slices"
@@ -253,6 +254,40 @@ func TestAnArchiveGivesTheSameFindings(t *testing.T) {
 		clear(saved.References)
 		if _, err := saved.JudgeAgain(h, assert.Findings); err == nil || !strings.Contains(err.Error(), "record this test again") {
 			t.Errorf("without the references, the error is %v", err)
+		}
+	})
+}
+
+// sumUp stores each order, and then replaces their count. It skips both for an order that it knows.
+func sumUp(p *runtest.Process, id string) {
+	if !p.Has("done", id) {
+		p.Insert("done", id)
+		p.Replace("count", fmt.Sprint(len(p.World.Rows("done"))))
+	}
+	p.Ack()
+}
+
+func TestALaterMessageHidesNoDamage(t *testing.T) {
+	withProgram(t, sumUp, func(t *testing.T, f *fakeTest) {
+		f.Setup.Choice.Only = []string{"before write count"}
+		if got := failures(f.history(t)); len(got) == 0 {
+			t.Error("no fault has failed")
+		}
+	})
+}
+
+func TestDamageThatATimerRepairsIsNoDefect(t *testing.T) {
+	withProgram(t, sumUp, func(t *testing.T, f *fakeTest) {
+		f.Program.Start = func(p *runtest.Process) {
+			p.InBackground(time.Second, func() {
+				if count := fmt.Sprint(len(p.World.Rows("done"))); count != "0" && !p.Has("count", count) {
+					p.Replace("count", count)
+				}
+			})
+		}
+		f.Setup.Choice.Only, f.Test.Scenario.Settle = []string{"before write count"}, source.Duration(2*time.Second)
+		if h := f.history(t); len(failures(h)) > 0 || len(h.Struck()) == 0 {
+			t.Errorf("the failures of %d faults are %v", len(h.Struck()), failures(h))
 		}
 	})
 }

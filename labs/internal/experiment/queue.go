@@ -49,7 +49,8 @@ type entry struct {
 // trial is a finished fault.
 type trial struct {
 	judge.Finding
-	got run.Recording // zero if the fault was not tried
+	got           run.Recording // zero if the fault was not tried
+	mayHideDamage bool          // see judge.Judge.MayHideDamage
 }
 
 func notTried(f plan.Fault, why string) *trial { return &trial{Finding: judge.NotTried(f, why)} }

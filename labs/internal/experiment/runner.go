@@ -101,7 +101,7 @@ func (r *runner) enqueue(ctx context.Context, e *entry) {
 		e.leave = func(first run.Recording) {
 			once.Do(func() {
 				e.first = first
-				e.first.Looks = nil // they hold the content of the stores
+				e.first.Looks, e.first.Early = nil, nil // they hold the content of the stores
 				close(e.ran)
 			})
 			if cap(r.slots) > 1 { // a single world is needed for the references

@@ -79,3 +79,6 @@ func (x *test) Decided(trials []*ledger.Trial) bool {
 		return slices.ContainsFunc(f.Messages, func(m evidence.Handled) bool { return m.Times > 1 })
 	})
 }
+
+// BeforeFollowUp implements inject.World.
+func (*test) BeforeFollowUp(context.Context, *ledger.Trial) (bool, error) { return true, nil }

@@ -22,6 +22,7 @@ type Recording struct {
 	Skipped time.Duration
 
 	Looks     []Look             // one for each episode, until the program is stuck or a fault is not tried
+	Early     *EarlyLook         `json:",omitempty"` // nil if no message has followed up on the fault
 	Path      []*compare.Changes // see Script.Watched
 	Variation compare.Variation
 
@@ -38,6 +39,12 @@ type Look struct {
 	compare.Changes
 	Gaps   []history.Gap // the places that could not be listed
 	Queues []string      // name the records of a job queue
+}
+
+// EarlyLook is what the stores hold after a fault, before the follow-up message. The program may still have late work.
+type EarlyLook struct {
+	Look
+	BreaksInvariant bool
 }
 
 // Sent is a message of a run.
@@ -63,6 +70,15 @@ func (r Recording) End() *Look {
 
 // Changes returns the changes of End, which must not be nil.
 func (r Recording) Changes() *compare.Changes { return &r.End().Changes }
+
+// BeforeFollowUp returns the recording as if the run had ended with its early look, which it must have.
+func (r Recording) BeforeFollowUp() Recording {
+	sent := len(r.Early.Numbers)
+	r.History, r.Sent = new(*r.History), r.Sent[:sent]
+	r.History.Messages = r.History.Messages[:sent]
+	r.Looks = append(slices.Clone(r.Looks[:len(r.Script.Episodes)-1]), r.Early.Look)
+	return r
+}
 
 // WithoutFaults returns the script of the run's reference: the same messages, each in its partition and at its time.
 func (r Recording) WithoutFaults() Script {

@@ -22,6 +22,9 @@ type Script struct {
 	Watched bool
 	// SeedsFirst runs all seeds before the first message, as a batch does.
 	SeedsFirst bool
+	// NoFollowUp leaves out the message after a fault that shows whether the program still works, and that may repair
+	// what the fault has damaged.
+	NoFollowUp bool
 	// Varied changes what a fault may harmlessly change: the time, the number of starts, the sequences and Counters.
 	Varied   bool
 	Counters []compare.Counter

@@ -99,6 +99,18 @@ func (j *Judge) Differs(got run.Recording, reference Reference) (bool, error) {
 	return len(c.differences) > 0, err
 }
 
+// MayHideDamage reports whether anything was amiss before the follow-up message of an experiment. That may only be work
+// that is still to come, so it takes a run without that message to tell.
+func (j *Judge) MayHideDamage(got run.Recording, reference Reference) (bool, error) {
+	if got.Early == nil || got.End() == nil {
+		return false, nil
+	}
+	if got.Early.BreaksInvariant {
+		return true, nil
+	}
+	return j.Differs(got.BeforeFollowUp(), reference)
+}
+
 // Sporadic returns a failure that has not come again when its fault was repeated.
 func (j *Judge) Sporadic(f Finding) Finding {
 	f.Trial.Experiment = new(*f.Trial.Experiment)

@@ -22,6 +22,9 @@ func (a *attempt) prove(ctx context.Context) (err error) {
 		return nil
 	}
 	a.Ledger.With((*ledger.Records).DisarmSecondKill)
+	if send, err := a.World.BeforeFollowUp(ctx, t); !send {
+		return err
+	}
 	defer a.markRecovery()()
 	if err := a.Feeder.Send(ctx, t, 0); err != nil {
 		return err
@@ -61,6 +64,9 @@ func (a *attempt) proveService(ctx context.Context) error {
 		return nil
 	}
 	a.followedUp = true
+	if send, err := a.World.BeforeFollowUp(ctx, a.trial); !send {
+		return err
+	}
 	cut, recovered := a.markRecovery(), a.Prober.Done(a.trial)
 	if err := a.callUntilAnswered(ctx); err != nil || a.trial.Stall != nil {
 		return err

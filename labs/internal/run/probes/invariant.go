@@ -98,6 +98,11 @@ func (all *Invariants) EndPeriod(ctx context.Context, t *ledger.Trial, last bool
 	return cmp.Or(ctx.Err(), unread)
 }
 
+// Broken reports whether any invariant has returned a row at the end of the latest period.
+func (all *Invariants) Broken() bool {
+	return slices.ContainsFunc(all.rules, func(rule *invariant) bool { return len(rule.since) > 0 })
+}
+
 // Complete adds the breaches to the trials of a history.
 func (all *Invariants) Complete(h *history.History) {
 	for _, rule := range all.rules {

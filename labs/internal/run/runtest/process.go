@@ -60,12 +60,17 @@ func (p *Process) Sleep(d time.Duration) bool {
 
 func (p *Process) Has(table, id string) bool { return slices.Contains(p.World.Rows(table), id) }
 
-func (p *Process) Insert(table, id string) {
+func (p *Process) Insert(table, id string) { p.write(table, id, false) }
+
+// Replace leaves a table with a single row.
+func (p *Process) Replace(table, row string) { p.write(table, row, true) }
+
+func (p *Process) write(table, row string, replaces bool) {
 	if p.Ctx.Err() == nil {
-		p.Options.Change(moment.Moment{Verb: "write", Target: table, Text: id, Thread: 1}, []byte(id))
+		p.Options.Change(moment.Moment{Verb: "write", Target: table, Text: row, Thread: 1}, []byte(row))
 	}
 	if p.Ctx.Err() == nil {
-		p.World.add(table, id)
+		p.World.add(table, row, replaces)
 	}
 }
 

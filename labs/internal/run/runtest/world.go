@@ -115,10 +115,13 @@ func (launcher) Closed(context.Context) error  { return nil }
 func (launcher) Flush()                        {}
 func (launcher) Close()                        {}
 
-func (w *World) add(table, row string) {
+func (w *World) add(table, row string, replaces bool) {
 	w.Locked(func() {
 		if w.Tables == nil {
 			w.Tables = map[string][]string{}
+		}
+		if replaces {
+			delete(w.Tables, table)
 		}
 		w.Tables[table] = append(w.Tables[table], row)
 	})
