@@ -41,7 +41,7 @@ func TestChoice(t *testing.T) {
 			test := newTest(t, c.program)
 			test.Setup.Choice = c.choice
 			test.Setup.Choice.Skip = beyondCrashes()
-			expect(t, test, c.verdict).expectCauses(t, c.cause)
+			expectRecorded(t, test, c.verdict).expectCauses(t, c.cause)
 		})
 	}
 }

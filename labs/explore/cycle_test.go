@@ -91,9 +91,9 @@ func TestLifeCycles(t *testing.T) {
 				Only: []string{l.only}, Strict: fault.Hazards(), Skip: []fault.Hazard{fault.Instances, fault.Slow}, FailFast: true,
 			}
 			if l.reason == "" {
-				expect(t, test, safe).expectCauses(t, none)
+				expectRecorded(t, test, safe).expectCauses(t, none)
 			} else {
-				expect(t, test, notSafe).expectReason(t, l.reason)
+				expectRecorded(t, test, notSafe).expectReason(t, l.reason)
 			}
 		})
 	}

@@ -21,7 +21,7 @@ func finishMarked(p *runtest.Process) {
 }
 
 func TestTimeSkipsToASweeper(t *testing.T) {
-	c := runtest.NewClock()
+	c := new(runtest.Clock)
 	inWorld(t, &runtest.World{Start: c.Every(7*time.Minute, finishMarked), Handle: runtest.MarkThenWork}, func(t *testing.T, e *Engine) {
 		drive(e, c)
 		began := time.Now()
@@ -33,7 +33,7 @@ func TestTimeSkipsToASweeper(t *testing.T) {
 }
 
 func TestSweeperBeyondTheHorizonComesTooLate(t *testing.T) {
-	c := runtest.NewClock()
+	c := new(runtest.Clock)
 	inWorld(t, &runtest.World{Start: c.Every(time.Hour, finishMarked), Handle: runtest.MarkThenWork}, func(t *testing.T, e *Engine) {
 		drive(e, c)
 		runEngine(t, e).expect(t, notSafe).expectCauses(t, skipped)
@@ -42,7 +42,7 @@ func TestSweeperBeyondTheHorizonComesTooLate(t *testing.T) {
 
 func TestNoTimeSkipsWhileTheProgramComputes(t *testing.T) {
 	const work = 300 * time.Millisecond
-	c, w := runtest.NewClock(), &runtest.World{Handle: runtest.StoreThenAck}
+	c, w := new(runtest.Clock), &runtest.World{Handle: runtest.StoreThenAck}
 	var runs []time.Duration
 	w.Start = c.Every(time.Minute, func(p *runtest.Process) {
 		p.Computes.Store(true)

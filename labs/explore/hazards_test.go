@@ -374,7 +374,7 @@ func testHazard(t *testing.T, name string) {
 	if p.cause == none {
 		verdict = safe
 	}
-	r := expect(t, newHazardTest(t, name), verdict)
+	r := expectRecorded(t, newHazardTest(t, name), verdict)
 	r.expectCauses(t, p.cause, map[string][]cause{
 		"writes-back":               {erased, skipped},
 		"flushes-again-into-a-log":  {redone},
@@ -397,7 +397,7 @@ func TestConditionLeavesTheVerdict(t *testing.T) {
 			t.Parallel()
 			test := newHazardTest(t, name)
 			test.Setup.Choice.Strict = nil
-			r := expect(t, test, safe)
+			r := expectRecorded(t, test, safe)
 			if !slices.ContainsFunc(r.findings, func(f evidence.Finding) bool { return f.Condition != "" }) {
 				t.Error("no finding has a condition")
 			}

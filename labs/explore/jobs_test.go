@@ -79,7 +79,7 @@ func TestWorkers(t *testing.T) {
 			if w.cause == none || w.cause.word == "raced" { // only a condition
 				verdict = safe
 			}
-			r := expect(t, untilItFails(newWorkerTest(t, name), nil), verdict)
+			r := expectRecorded(t, untilItFails(newWorkerTest(t, name), nil), verdict)
 			// An ack that overtakes the write in the baseline run looks like any other request.
 			if one := r.History.Profile.One.Steps(); w.cause == ackedEarly && !one[len(one)-1].Chore {
 				w.cause = lost("never-returned")

@@ -126,7 +126,7 @@ func TestFailuresThatLast(t *testing.T) {
 				if p.cause != none && p.cause != lost("rejected") && counts {
 					verdict = notSafe
 				}
-				expect(t, test, verdict).expectCauses(t, p.cause)
+				expectRecorded(t, test, verdict).expectCauses(t, p.cause)
 			})
 		}
 	}
@@ -160,7 +160,7 @@ func TestRestartMeetsTheOutage(t *testing.T) {
 	test := newMockTest(t, "sleeps-after-a-failed-start", "https://pay.example.test")
 	test.Lab.Scenario.Test.Outage = shortOutage
 	test.Setup.Choice = history.Choice{Only: []string{"the broker is away during"}}
-	expect(t, test, notSafe).expectReason(t, "was restarted while a server was away")
+	expectRecorded(t, test, notSafe).expectReason(t, "was restarted while a server was away")
 }
 
 // lastInBatch handles the good records of a batch, and then retries the bad one for ever.

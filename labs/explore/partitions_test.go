@@ -57,7 +57,7 @@ func TestPartitionsHideNoDefect(t *testing.T) {
 			t.Parallel()
 			test := newTopicTest(t, name)
 			test.Lab.Scenario.Test.Partitions, test.Setup.Choice.Only = 3, []string{p.only}
-			expect(t, test, notSafe)
+			expectRecorded(t, test, notSafe)
 		})
 	}
 }

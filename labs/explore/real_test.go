@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/labs"
@@ -24,7 +25,7 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-func testProgram(t *testing.T, name string) {
+func testProgram(t *testing.T, name string, expect func(*testing.T, *Test, assert.Outcome) *judged) {
 	t.Helper()
 	p := programs[name]
 	expect(t, untilItFails(newTest(t, name), companions(name, p.cause)), p.verdict).expectCauses(t, p.cause, companions(name, p.cause)...)
@@ -35,7 +36,7 @@ func TestPrograms(t *testing.T) {
 	for name := range programs {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			testProgram(t, name)
+			testProgram(t, name, expectRecorded)
 		})
 	}
 }
@@ -67,7 +68,7 @@ func TestUnderLoad(t *testing.T) {
 	for _, name := range []string{"fifty-threads", "timer-acks", "gap-among-varying-writes"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			testProgram(t, name)
+			testProgram(t, name, expect)
 		})
 	}
 }
@@ -92,7 +93,7 @@ func TestStopGroupMakesTheWarningCount(t *testing.T) {
 		t.Run(program, func(t *testing.T) {
 			test := newTest(t, program)
 			test.Setup.Choice = history.Choice{StopGroup: true, Only: []string{fault}}
-			expect(t, test, notSafe).expectCauses(t, programs[program].cause)
+			expectRecorded(t, test, notSafe).expectCauses(t, programs[program].cause)
 		})
 	}
 }

@@ -82,7 +82,7 @@ func TestServices(t *testing.T) {
 			if s.cause == none {
 				verdict = safe
 			}
-			r := expect(t, untilItFails(newServiceTest(t, name), nil), verdict)
+			r := expectRecorded(t, untilItFails(newServiceTest(t, name), nil), verdict)
 			r.expectCauses(t, s.cause, eventRepeated)
 			for _, f := range r.findings {
 				if f.Outcome == evidence.NotReached {

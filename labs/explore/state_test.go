@@ -134,7 +134,7 @@ func TestStateIsCompared(t *testing.T) {
 					settings.Invariants = []string{at + ": " + b.invariant}
 				}
 				test.Setup.Choice = history.Choice{Only: []string{b.only}, Skip: []fault.Hazard{fault.Instances}}
-				r := expect(t, untilItFails(test, nil), verdict)
+				r := expectRecorded(t, untilItFails(test, nil), verdict)
 				if r.expectReason(t, b.reason); b.alone == safe {
 					r.expectCauses(t, none)
 				}

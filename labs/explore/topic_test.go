@@ -61,7 +61,7 @@ func TestTopicPrograms(t *testing.T) {
 			if p.cause == none {
 				verdict = safe
 			}
-			r := expect(t, untilItFails(newTopicTest(t, name), companions(name, p.cause)), verdict)
+			r := expectRecorded(t, untilItFails(newTopicTest(t, name), companions(name, p.cause)), verdict)
 			r.expectCauses(t, p.cause, companions(name, p.cause)...)
 			if faults := len(r.findings) - 1; p.cause == none && r.History.Course.Starts > faults+3 {
 				t.Errorf("%d starts for %d faults", r.History.Course.Starts, faults)

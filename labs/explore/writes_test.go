@@ -34,7 +34,7 @@ func TestSwallowedErrors(t *testing.T) {
 			t.Parallel()
 			test := newTest(t, name)
 			test.Setup.Choice = history.Choice{FailWrites: true, Only: []string{"error at", "after the ack"}}
-			r := expect(t, test, notSafe)
+			r := expectRecorded(t, test, notSafe)
 			r.expectCauses(t, errorSwallowed)
 			for _, f := range r.findings {
 				if f.Outcome.Failed() && f.How != labs.HowFailWrite {

@@ -13,14 +13,13 @@ type Clock struct {
 	skipped chan struct{} // closed by the next skip
 }
 
-// NewClock returns a clock that has not skipped yet.
-func NewClock() *Clock { return &Clock{skipped: make(chan struct{})} }
-
 func (c *Clock) Skip(d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	close(c.skipped)
-	c.ahead, c.skipped = c.ahead+d, make(chan struct{})
+	if c.skipped != nil {
+		close(c.skipped)
+	}
+	c.ahead, c.skipped = c.ahead+d, nil
 }
 
 func (*Clock) Idle() bool { return true }
@@ -38,6 +37,9 @@ func (c *Clock) Ahead() time.Duration {
 func (c *Clock) Now() (_ time.Time, skipped <-chan struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.skipped == nil { // a channel from outside a synctest bubble would keep its time from moving
+		c.skipped = make(chan struct{})
+	}
 	return time.Now().Add(c.ahead), c.skipped
 }
 

@@ -33,7 +33,7 @@ type Private struct {
 // Enter implements run.World.
 func (p *Private) Enter(ctx context.Context, use func(context.Context, run.Environment) error) error {
 	w := &World{Start: p.Program.Start, Handle: p.Program.Handle}
-	p.world, p.clock = w, NewClock()
+	p.world, p.clock = w, new(Clock)
 	return use(ctx, run.Environment{
 		Scenario: p.Scenario, Setup: p.Setup, Source: w.Source(), SentWord: "produced", Open: w.Open, Read: w.Read,
 		Clock: timing.System{}, Time: p.clock, Progress: func(progress.Progress) {},
