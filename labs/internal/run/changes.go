@@ -43,6 +43,7 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 	for _, c := range d.Changes {
 		r.addChange(&f, c, queue)
 	}
+	r.addUnlisted(ctx, &f.Changes, queue)
 	for _, u := range d.Unread {
 		isWork := u.Store != "" || r.watch.wrote(store.Family(u.Name))
 		if isWork && !r.ignores(u.Store, u.Name) {
@@ -50,6 +51,24 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 		}
 	}
 	return f, nil
+}
+
+// addUnlisted reads the servers that have no snapshot, such as that of a --server command. They cannot be compared, but
+// they may hold a message that the program has set aside.
+func (r *running) addUnlisted(ctx context.Context, o *compare.Changes, queue store.Queue) {
+	servers := []string{queue.Server}
+	r.watch.with(func() { servers = slices.AppendSeq(servers, maps.Keys(r.watch.servers)) })
+	servers = slices.DeleteFunc(servers, func(s string) bool { return s == "" || strings.HasPrefix(s, mock.Prefix) || r.world.Lists(s) })
+	if len(servers) == 0 {
+		return
+	}
+	tables, _ := r.footprint.Stores().Read(ctx, true) // a message in an unread table counts as lost
+	for _, t := range tables {
+		if slices.Contains(servers, t.Store) {
+			table := compare.Table{Kind: t.Kind, Columns: t.Columns, After: slices.Clone(t.Rows), InQueue: queue.Has(t)}
+			o.Exempt.Add(compare.TableID{Store: t.Store, Name: t.Name}, table)
+		}
+	}
 }
 
 func addTraffic(o *compare.Changes, r *ledger.Records) {

@@ -20,6 +20,7 @@ type watch struct {
 	removed   map[string]bool // or renamed, at any time
 	moved     []string        // the paths to which the program has renamed the file of a message
 	logs      map[string]bool
+	servers   map[string]bool // to which the program has sent anything since its first start
 	threads   map[int]bool
 	last      map[string]change // by the number of a message
 	settling  bool
@@ -45,6 +46,7 @@ func (w *watch) with(f func()) {
 
 func (w *watch) begin() {
 	w.with(func() {
+		w.servers = map[string]bool{}
 		w.files, w.logs, w.threads, w.last = map[string]bool{}, map[string]bool{}, map[int]bool{}, map[string]change{}
 	})
 }
@@ -104,7 +106,9 @@ func (w *watch) addFile(m moment.Moment) {
 func (w *watch) add(m moment.Moment, now change) {
 	w.threads[m.Thread], w.threads[m.Worker] = true, true
 	switch {
-	case m.Verb == moment.Send, m.Verb == moment.Publish:
+	case m.Verb == moment.Send:
+		w.servers[m.Target] = true
+	case m.Verb == moment.Publish:
 	case m.Log:
 		w.logs[store.Family(m.Target)] = true
 	default:
