@@ -15,6 +15,7 @@ import (
 type Book struct {
 	mu      sync.Mutex
 	entries []entry
+	all     []entry // also has each repeated PUT without a key, which a bulk endpoint would carry out again
 }
 
 type entry struct{ host, line, key, body, contentType string }
@@ -57,7 +58,11 @@ func (e entry) parameters() string {
 func (b *Book) add(e entry) (accepted bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if i := slices.IndexFunc(b.entries, e.repeats); i >= 0 {
+	i := slices.IndexFunc(b.entries, e.repeats)
+	if i < 0 || e.key == "" && strings.HasPrefix(e.line, "PUT ") {
+		b.all = append(b.all, e)
+	}
+	if i >= 0 {
 		return b.entries[i].parameters() == e.parameters()
 	}
 	b.entries = append(b.entries, e)
@@ -103,18 +108,19 @@ func Effects(rows []string, messages func([]byte) []string) (effects []string) {
 // CopyFrom replaces the requests with those of another book.
 func (b *Book) CopyFrom(other *Book) {
 	other.mu.Lock()
-	entries := slices.Clone(other.entries)
+	entries, all := slices.Clone(other.entries), slices.Clone(other.all)
 	other.mu.Unlock()
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.entries = entries
+	b.entries, b.all = entries, all
 }
 
-// Requests returns the host, line, key and body of each request that was carried out.
+// Requests returns the host, line, key and body of each request that was carried out, and of each repeated PUT
+// without a key.
 func (b *Book) Requests() (requests []map[string]string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	for _, e := range b.entries {
+	for _, e := range b.all {
 		requests = append(requests, map[string]string{"host": e.host, "line": e.line, "key": e.key, "body": e.parameters()})
 	}
 	return requests

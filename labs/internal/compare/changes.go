@@ -36,10 +36,11 @@ type Table struct {
 	Kind          labs.ProbeKind
 	Columns       []string // of an SQL table
 	Before, After []store.Row
-	Metadata      []Metadata // of each event in After
-	Repeats       bool       // a second copy of a row does no harm
-	Retries       bool       // the program sends messages to itself this way, so neither does any further row
-	InQueue       bool       // it holds the records of a job queue
+	Metadata      []Metadata  // of each event in After
+	Keyed         []store.Row // the calls in After that have an idempotency key
+	Repeats       bool        // a second copy of a row does no harm
+	Retries       bool        // the program sends messages to itself this way, so neither does any further row
+	InQueue       bool        // it holds the records of a job queue
 }
 
 // Changes is everything that a run has changed since the snapshot.
@@ -68,7 +69,7 @@ func (all *Tables) Add(p TableID, t Table) {
 	}
 	known := (*all)[p]
 	t.Before, t.After = append(known.Before, t.Before...), append(known.After, t.After...)
-	t.Metadata = append(known.Metadata, t.Metadata...)
+	t.Metadata, t.Keyed = append(known.Metadata, t.Metadata...), append(known.Keyed, t.Keyed...)
 	t.Retries = t.Retries || known.Retries
 	(*all)[p] = t
 }

@@ -100,8 +100,13 @@ func TestCompare(t *testing.T) {
 		"a table of errors":                 {usual: order, got: order + `|errors {"m":"$1"}`, want: "+b errors has 1 entry"},
 		"a row left on the way":             {usual: order, onTheWay: `outbox {"m":"$1"}`, got: order + `|outbox {"m":"$1"}`, want: "+ outbox has 1 entry"},
 		"an extra call":                     {usual: order, got: order + `|call {"m":"$1"}`, want: "+ call has carried out 1 request"},
-		"a lock that expires":               {usual: order, got: order + `|lock {"key":"$1","ttl":1}`},
-		"a missing cache entry":             {usual: order + `|cache {"key":"$1","ttl":1}`, got: order, want: "-? cache has no entry"},
+		"a placeholder for an ID": {
+			usual: `t {"m":"$1","code":"$a"}`, onTheWay: `t {"m":"$1","code":"00000000-0000-0000-0000-000000000000"}`,
+			got: `t {"m":"$1","code":"00000000-0000-0000-0000-000000000000"}`, want: "- t.code is 00000000",
+		},
+		"a word for an ID":      {usual: `t {"m":"$1","code":"$a"}`, got: `t {"m":"$1","code":"unknown"}`, want: "- t.code is unknown"},
+		"a lock that expires":   {usual: order, got: order + `|lock {"key":"$1","ttl":1}`},
+		"a missing cache entry": {usual: order + `|cache {"key":"$1","ttl":1}`, got: order, want: "-? cache has no entry"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

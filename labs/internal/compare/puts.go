@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
@@ -68,9 +69,9 @@ func (c *comparison) putsWhenIdle(at endpoint) bool {
 func (c *comparison) addPuts(at endpoint, number string, usual, is int) {
 	d := Difference{Number: number, Weight: Doubtful, at: slot{TableID: at.mock}}
 	d.Place, d.Whole, d.Surplus = at.mock.Name, true, is > usual
-	d.Text = fmt.Sprintf("%s has got %s %s, not %d", at.mock.Name, store.Count(is, "request"), at.line, usual)
+	d.Text = fmt.Sprintf("%s has got %s to %s, not %d", at.mock.Name, store.Count(is, "request"), strings.TrimPrefix(at.line, "PUT "), usual)
 	if number != "" {
-		d.Text += ", for one message"
+		d.Text = "for one message, " + d.Text
 	}
 	if is == 0 && number != "" {
 		d.Weight = Harmful

@@ -157,7 +157,11 @@ func (r *running) addCalls(o *compare.Changes, calls store.Table) {
 		}
 		row := compare.RowOf([]byte(call.Values["body"]))
 		row.Values["request"] = line
-		o.Tables.Add(place, compare.Table{Kind: labs.ProbeMock, After: []store.Row{row}, Repeats: isEvent})
+		table := compare.Table{Kind: labs.ProbeMock, After: []store.Row{row}, Repeats: isEvent}
+		if call.Values["key"] != "" {
+			table.Keyed = table.After
+		}
+		o.Tables.Add(place, table)
 	}
 }
 

@@ -28,7 +28,7 @@ func (e *experiment) finding(c comparison) Finding {
 	if !c.noSteps {
 		t.Blank = e.madeUp()
 	}
-	own := f.share(e.weighed(c.differences, t.FaultKind()), e.suspect(c.differences))
+	own := f.share(e.weighed(c, t.FaultKind()), e.suspect(c.differences))
 	for _, m := range e.messages {
 		e.complete(&m, own[m.Number], c.expectation)
 		if m.Trial == index {
@@ -57,10 +57,12 @@ func (e *experiment) complete(m *history.Message, differences []compare.Differen
 }
 
 // weighed returns the differences of a fault, of which only the records of an error still count as bookkeeping.
-func (e *experiment) weighed(differences []compare.Difference, kind *fault.Kind) []compare.Difference {
-	differences = slices.Clone(differences)
+func (e *experiment) weighed(c comparison, kind *fault.Kind) []compare.Difference {
+	differences := slices.Clone(c.differences)
 	for i, d := range differences {
-		keepsMessage := slices.ContainsFunc(e.messages, func(m history.Message) bool { return m.Place.Name == d.Place })
+		keepsMessage := slices.ContainsFunc(e.messages, func(m history.Message) bool {
+			return m.Place.Name == d.Place && slices.Contains(c.unfinished, m.Number)
+		})
 		isRecord := causesError(kind) && (!d.MayCompensate || keepsMessage)
 		if d.Weight == compare.Bookkeeping && !d.InCounter() && !isRecord {
 			differences[i].Weight = compare.Doubtful

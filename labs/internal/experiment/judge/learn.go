@@ -3,6 +3,7 @@ package judge
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -46,7 +47,7 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 		state.Gaps = nil
 		return evidence.Lost, nil
 	}
-	state.Gaps = WithGaps(state.Gaps, append(j.unfollowed(), j.failing(batch, runs)...))
+	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.unfollowed(), j.failing(batch, runs), j.usual.RepeatedCalls()))
 	if j.baseline, err = j.compare(batch, reference); err != nil {
 		return "", err
 	}
