@@ -148,3 +148,12 @@ one-group-two-tags:
   inSandbox: true
   says: INCONCLUSIVE
   why: The references lose messages too, so mqlab only names the different filters.
+refund-and-ship:
+  says: PASSED
+  why: mqlab sees that only a failure writes the refund, but does not know what that row means.
+search-bulk:
+  says: PASSED
+  why: mqlab sees the repeated request, but only the server knows whether it does harm.
+receipt-mailed-twice:
+  says: PASSED
+  why: mqlab sees the two equal mails, but does not know whether they are intended.

@@ -45,3 +45,10 @@ cases:
     why: The cancelled order only records the failure that the caller has seen.
     truth: {verdict: SAFE, conditions: [effects]}
     run: mqlab test --request "POST http://127.0.0.1:$HTTP_PORT/" --message 'order-{n}' --fail-fast -- python declined_orders.py
+  failed-job-keeps-its-row:
+    why: The work is idempotent, and a job that has failed stays in its table for somebody to look at.
+    truth: {verdict: SAFE}
+    run: |
+      export PG=postgres://app@127.0.0.1/app
+      mqlab test --server postgres --setup "psql -q $PG -c \"CREATE TABLE jobs (id serial, name text, state text DEFAULT 'new', since timestamptz)\"" \
+        --send "psql -q $PG -c \"INSERT INTO jobs (name) VALUES ('order-{n}')\"" --probe 'dir: done' --fail-fast -- python job_table.py
