@@ -8,19 +8,6 @@ type detour struct {
 	needed func(greeting []byte) bool
 }
 
-// Detour offers a second way to the server that listens on a port. The detour adds a delay, so programs take it
-// only after the first bytes of a connection have needed it. That connection is reset.
-//
-// Deprecated: mqlab's own servers need no detour. Use Lead.
-func (f *Fence) Detour(port, to uint16, needed func(greeting []byte) bool) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.detours == nil {
-		f.detours = map[uint16]detour{}
-	}
-	f.detours[port] = detour{to, needed}
-}
-
 // diverts reports whether a greeting needs a detour that was not in use.
 func (f *Fence) diverts(to tracer.Destination, greeting []byte) bool {
 	f.mu.Lock()

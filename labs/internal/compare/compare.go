@@ -226,7 +226,8 @@ func (c *comparison) countsAttempts(r *row) bool {
 			continue
 		}
 		n, err := strconv.Atoi(value)
-		if isOfMessage := slices.Contains(digitRun().FindAllString(c.Message, -1), value); err != nil || n > c.got.Attempts || isOfMessage {
+		fits := err == nil && n >= 1 && n <= c.got.Attempts
+		if isOfMessage := slices.Contains(digitRun().FindAllString(c.Message, -1), value); !fits || isOfMessage {
 			return false
 		}
 		counts++
@@ -277,6 +278,9 @@ func (c *comparison) addValue(want, got *row, column string) {
 	d.counter, d.Times = c.isCounter(got), timesOf(was[column], want.Values[column], got.Values[column], want.mentions != nil)
 	if unwritten := !c.written[d.at] && !want.writes(column, want.Values[column]); stored && unwritten || d.counter && d.Surplus {
 		d.Weight = Bookkeeping
+	}
+	if column == store.ExpiryColumn && want.Expires && got.Expires { // many programs add a random jitter
+		d.Weight = Doubtful
 	}
 	c.found = append(c.found, d)
 }

@@ -26,6 +26,7 @@ func TestOnlyACountOfAttemptsIsSureToBeNoCompensation(t *testing.T) {
 	n.Message = `{"id": "{n}", "quantity": 1}`
 	for row, want := range map[string]bool{
 		`attempts {"m":"$1","count":2}`:   false,
+		`credits {"m":"$1","amount":-7}`:  true,
 		`refunds {"m":"$1"}`:              true,
 		`refunds {"m":"$1","amount":49}`:  true,
 		`returns {"m":"$1","quantity":1}`: true,
@@ -35,6 +36,18 @@ func TestOnlyACountOfAttemptsIsSureToBeNoCompensation(t *testing.T) {
 		if found := n.Compare(run(3, order), got, nil); len(found) != 1 || found[0].MayCompensate != want {
 			t.Errorf("%s gives %+v", row, found)
 		}
+	}
+}
+
+func TestAnExpiryWithAJitterGivesNeitherSafeNorAFailure(t *testing.T) {
+	t.Parallel()
+	key := func(expiry string) string { return `cache {"key":"$1","ttl":1,"expiry":"` + expiry + `"}` }
+	steady := learned([]string{key("$month")}, nil)
+	if got := describe(steady.Compare(run(3, key("$month")), run(4, key("$months")), nil)); !strings.HasPrefix(got, "+? cache.expiry") {
+		t.Errorf("a later expiry gives %q", got)
+	}
+	if n := noNoise().Learn(run(1, key("$month")), run(2, key("$months")), Variation{}); len(n.Gaps) != 1 {
+		t.Errorf("references with different lifetimes give the masks %q and the gaps %+v", n.Masks(), n.Gaps)
 	}
 }
 
@@ -62,7 +75,7 @@ func TestPutsToASharedURLAreCounted(t *testing.T) {
 	}{
 		{"PUT /_bulk", []string{second, first}, ""},
 		{"PUT /_bulk", []string{first, first, second}, "+? for one message, search has got 2 requests to /_bulk, not 1"},
-		{"PUT /_bulk", []string{second}, "- for one message, search has got no request to /_bulk, not 1"},
+		{"PUT /_bulk", []string{second}, "-? for one message, search has got no request to /_bulk, not 1"},
 		{"PUT /views/$n", []string{first, first, second}, ""},
 	} {
 		if got := describe(noNoise().Compare(puts(c.line, first, second), puts(c.line, c.got...), nil)); got != c.want {

@@ -45,7 +45,8 @@ func (s *state) putCounts() map[endpoint]map[string]int {
 	return all
 }
 
-// comparePuts compares each request to a shared URL. Only the server knows whether a repeated one does harm.
+// comparePuts compares each request to a shared URL. Only the server knows whether a repeated or a missing one does harm,
+// because the URL may also hold a state that each request replaces.
 func (c *comparison) comparePuts() {
 	want, got := c.want.putCounts(), c.got.putCounts()
 	byLine := func(a, b endpoint) int { return cmp.Compare(a.mock.Name+a.line, b.mock.Name+b.line) }
@@ -72,9 +73,6 @@ func (c *comparison) addPuts(at endpoint, number string, usual, is int) {
 	d.Text = fmt.Sprintf("%s has got %s to %s, not %d", at.mock.Name, store.Count(is, "request"), strings.TrimPrefix(at.line, "PUT "), usual)
 	if number != "" {
 		d.Text = "for one message, " + d.Text
-	}
-	if is == 0 && number != "" {
-		d.Weight = Harmful
 	}
 	c.found = append(c.found, d)
 }

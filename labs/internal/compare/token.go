@@ -100,8 +100,11 @@ func serialOf(text string) (int64, bool) {
 // shortestID is in characters. A shorter text, or a number with fewer than twice as many digits, may be an amount.
 const shortestID = 6
 
-// looksGenerated reports whether a token that differs from run to run is an ID, and neither an amount nor a state.
+// looksGenerated reports whether a token that differs from run to run is an ID, and not an amount, a state or a date.
 func looksGenerated(text string) bool {
+	if timeToken().FindString(text) == text {
+		return false
+	}
 	if strings.Trim(text, digits+"-.") == "" {
 		whole, _, _ := strings.Cut(text, ".")
 		return len(whole) >= 2*shortestID

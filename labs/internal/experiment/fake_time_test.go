@@ -209,7 +209,7 @@ func TestTheBudgetCutsTheFaultsOff(t *testing.T) {
 		runtest.StoreThenAck(p, id)
 	}
 	withProgram(t, slowAfterACrash, func(t *testing.T, f *fakeTest) {
-		f.Test.Scenario.Timeout, f.Budget = source.Duration(budget), agenda.NewBudget(timing.System{}, budget, 0)
+		f.Scenario.Timeout, f.Budget = source.Duration(budget), agenda.NewBudget(timing.System{}, budget, 0)
 		began := time.Now()
 		h := f.history(t)
 		if took := time.Since(began); took > budget || !h.Course.Shortened || len(failures(h)) > 0 {
@@ -285,7 +285,7 @@ func TestDamageThatATimerRepairsIsNoDefect(t *testing.T) {
 				}
 			})
 		}
-		f.Setup.Choice.Only, f.Test.Scenario.Settle = []string{"before write count"}, source.Duration(2*time.Second)
+		f.Setup.Choice.Only, f.Scenario.Settle = []string{"before write count"}, source.Duration(2*time.Second)
 		if h := f.history(t); len(failures(h)) > 0 || len(h.Struck()) == 0 {
 			t.Errorf("the failures of %d faults are %v", len(h.Struck()), failures(h))
 		}

@@ -140,6 +140,9 @@ func judgeAgain(text []byte) (_ result, printed []byte, _ error) {
 	}
 	d := test.Document(test.Runs(), exit.CodeOf)
 	var page bytes.Buffer
+	for _, note := range d.Test.Notes {
+		fmt.Fprintln(&page, note)
+	}
 	err = d.TableFor(&page, pageWidth)
 	return resultOf(verdicts[d.Exit], d), page.Bytes(), err
 }

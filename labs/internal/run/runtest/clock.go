@@ -13,6 +13,7 @@ type Clock struct {
 	skipped chan struct{} // closed by the next skip
 }
 
+// Skip implements clock.Time.
 func (c *Clock) Skip(d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -22,9 +23,14 @@ func (c *Clock) Skip(d time.Duration) {
 	c.ahead, c.skipped = c.ahead+d, nil
 }
 
+// Idle implements clock.Time.
 func (*Clock) Idle() bool { return true }
+
+// Err implements clock.Time.
 func (*Clock) Err() error { return nil }
-func (*Clock) Reset()     {}
+
+// Reset implements clock.Time.
+func (*Clock) Reset() {}
 
 // Ahead returns the time that has skipped.
 func (c *Clock) Ahead() time.Duration {

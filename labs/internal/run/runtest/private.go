@@ -54,10 +54,16 @@ func (p *Private) Changes(context.Context) (d store.Difference, _ error) {
 	return d, nil
 }
 
+// Ahead implements run.World.
 func (p *Private) Ahead() time.Duration { return p.clock.Ahead() }
-func (*Private) Lists(string) bool      { return true }
 
-func (*Private) AdvanceSequences(context.Context, func() int64) ([]int64, error)     { return nil, nil }
+// Lists implements run.World.
+func (*Private) Lists(string) bool { return true }
+
+// AdvanceSequences implements run.World.
+func (*Private) AdvanceSequences(context.Context, func() int64) ([]int64, error) { return nil, nil }
+
+// AdvanceCounter implements run.World.
 func (*Private) AdvanceCounter(context.Context, string, string, string, int64) error { return nil }
 
 // Footprint implements run.World.

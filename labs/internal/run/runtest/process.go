@@ -58,8 +58,10 @@ func (p *Process) Sleep(d time.Duration) bool {
 	return p.Ctx.Err() == nil
 }
 
+// Has reports whether a table has a row.
 func (p *Process) Has(table, id string) bool { return slices.Contains(p.World.Rows(table), id) }
 
+// Insert adds a row, even if it is there already.
 func (p *Process) Insert(table, id string) { p.write(table, id, false) }
 
 // Replace leaves a table with a single row.
@@ -81,6 +83,7 @@ func (p *Process) Store(table, id string) {
 	}
 }
 
+// Ack acknowledges the message in hand.
 func (p *Process) Ack() {
 	forward := func() error {
 		p.InHand = nil
@@ -91,6 +94,7 @@ func (p *Process) Ack() {
 	}
 }
 
+// Signal implements launch.Process.
 func (p *Process) Signal(syscall.Signal, bool) {
 	ignores := false
 	if p.World.Locked(func() { ignores = p.IgnoresSignals }); !ignores {
@@ -98,16 +102,35 @@ func (p *Process) Signal(syscall.Signal, bool) {
 	}
 }
 
-func (p *Process) Kill()                     { p.kill() }
-func (p *Process) Done() <-chan struct{}     { return p.done }
-func (*Process) PID() int                    { return 1 }
+// Kill implements launch.Process.
+func (p *Process) Kill() { p.kill() }
+
+// Done implements launch.Process.
+func (p *Process) Done() <-chan struct{} { return p.done }
+
+// PID implements launch.Process.
+func (*Process) PID() int { return 1 }
+
+// Exit implements launch.Process.
 func (*Process) Exit() (int, syscall.Signal) { return 1, 0 }
-func (*Process) Refused() error              { return nil }
-func (p *Process) Idle() (idle, alone bool)  { return !p.Computes.Load(), true }
+
+// Refused implements launch.Process.
+func (*Process) Refused() error { return nil }
+
+// Idle implements launch.Process.
+func (p *Process) Idle() (idle, alone bool) { return !p.Computes.Load(), true }
+
+// Handles implements launch.Process.
 func (*Process) Handles(syscall.Signal) bool { return false }
-func (*Process) Forked(time.Time) bool       { return false }
-func (*Process) Queried() time.Time          { return time.Time{} }
-func (*Process) Mapped() []string            { return nil }
+
+// Forked implements launch.Process.
+func (*Process) Forked(time.Time) bool { return false }
+
+// Queried implements launch.Process.
+func (*Process) Queried() time.Time { return time.Time{} }
+
+// Mapped implements launch.Process.
+func (*Process) Mapped() []string { return nil }
 
 // InBackground calls f every so often until the process ends.
 func (p *Process) InBackground(period time.Duration, f func()) {

@@ -28,19 +28,23 @@ type World struct {
 	Failure error // of the source
 }
 
+// Locked calls f while no program uses the world.
 func (w *World) Locked(f func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	f()
 }
 
+// Rows returns a copy of a table.
 func (w *World) Rows(table string) (rows []string) {
 	w.Locked(func() { rows = slices.Clone(w.Tables[table]) })
 	return rows
 }
 
+// Read implements .
 func (w *World) Read(_ context.Context, p labs.Probe) ([]string, error) { return w.Rows(p.Target), nil }
 
+// Reserve returns the first of some unused message numbers.
 func (w *World) Reserve(count int64) (int64, error) {
 	w.next += count
 	return 1000 + w.next - count, nil
