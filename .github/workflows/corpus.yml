@@ -21,6 +21,7 @@ jobs:
           - rights
           - clocks
           - accounts
+          - masks
           - arrival
           - blind
           - speed

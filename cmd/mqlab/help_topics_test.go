@@ -82,8 +82,8 @@ func TestVariables(t *testing.T) {
 	for _, v := range helptext.Variables(products.Drivers()) {
 		known = append(known, v.Names...)
 	}
-	// Internal variables of mqlab's processes, test helpers and compose files.
-	inner := regexp.MustCompile(`^MQLAB_(RUN|GATE(_KEY)?|TEST|(BROKER)?TEST_\w*|HOST|PORT|ADMIN_PORT|BROKER_PORT|IMAGE_|SECRET_)$`)
+	// Internal variables of mqlab's processes, test helpers, the corpus and compose files.
+	inner := regexp.MustCompile(`^MQLAB_(RUN|RECORDING|GATE(_KEY)?|TEST|(BROKER)?TEST_\w*|HOST|PORT|ADMIN_PORT|BROKER_PORT|IMAGE_|SECRET_)$`)
 	variable := regexp.MustCompile(`^"((MQLAB|TESTCONTAINERS|GITHUB|DOCKER)_\w+|\w+_HOME|NO_COLOR)"$`)
 	seen := 0
 	err := filepath.WalkDir("../..", func(path string, _ fs.DirEntry, err error) error {

@@ -8,7 +8,7 @@ prepare: |
 cases:
   stale-ranking:
     why: After a crash, the redelivery skips the refresh. The next message would hide that.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'ranking.py:12'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'ranking.py:13'}
     run: BUG=1 on_postgres -- python ranking.py
   stale-ranking-fixed:
     why: Each delivery refreshes the view.
@@ -28,7 +28,7 @@ cases:
     run: BUG=repaired-by-a-timer orders -- python summary.py
   revoke-session:
     why: After a crash, the redelivery finds the user locked, and leaves the session alive.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'lockout.py:12'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'lockout.py:13'}
     run: BUG=1 with_session -- python lockout.py
   revoke-session-fixed:
     why: Each delivery ends the session.
@@ -36,7 +36,7 @@ cases:
     run: with_session -- python lockout.py
   trial-without-end:
     why: After a crash before EXPIRE, the trial never ends.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'trial.py:15'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'trial.py:16'}
     run: BUG=1 orders --server redis -- python trial.py
   trial-without-end-fixed:
     why: One command sets the key and its expiry.
@@ -60,7 +60,7 @@ cases:
     run: orders -- python voucher.py
   refund-and-ship:
     why: After a deadlock, the customer gets both the refund and the shipment.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: redone, line: 'shipping.py:13'}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: redone, line: 'shipping.py:14'}
     run: BUG=1 on_postgres -- python shipping.py
   refund-and-ship-fixed:
     why: An error only lets the message come again.

@@ -2,8 +2,9 @@
 
 import os
 
-import rabbit
 import redis
+
+import rabbit
 
 store = redis.Redis()
 FORTNIGHT = 14 * 86400
