@@ -157,3 +157,11 @@ search-bulk:
 receipt-mailed-twice:
   says: PASSED
   why: mqlab sees the two equal mails, but does not know whether they are intended.
+timer-books-again:
+  inPlace: true
+  says: SAFE
+  why: The next fault kills the instance whose timer would book again.
+timer-counts-ticks:
+  inPlace: true
+  says: SAFE
+  why: The next fault kills the instance whose timer would book again.
