@@ -165,3 +165,7 @@ timer-counts-ticks:
   inPlace: true
   says: SAFE
   why: The next fault kills the instance whose timer would book again.
+retry-mails-whole-batch-fixed:
+  inPlace: true
+  says: INCONCLUSIVE
+  why: The mock's probe shows a job once for each of its mails.
