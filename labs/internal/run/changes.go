@@ -35,10 +35,10 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 		f.Files, f.Removed = slices.Collect(maps.Keys(r.watch.ever)), slices.Collect(maps.Keys(r.watch.removed))
 		f.Moved = slices.Clone(r.watch.moved)
 	})
-	queue := store.Queue{Server: r.Profile.Jobs.Server}
+	var queue store.Queue
 	r.Ledger.With(func(records *ledger.Records) {
 		addTraffic(&f.Changes, records)
-		queue.Fetch = records.Queue.Request
+		queue = store.Queue{Server: r.Profile.Jobs.Server, Fetch: records.Queue.Request}
 	})
 	for _, c := range d.Changes {
 		r.addChange(&f, c, queue)
