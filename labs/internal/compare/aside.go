@@ -49,11 +49,26 @@ func (o *Changes) all() Tables {
 }
 
 // recordsOf returns the lasting rows of a table that mention one message and no other.
-func (o *Changes) recordsOf(t Table, number string) []store.Row {
+func (o *Changes) recordsOf(t Table, number string) (records []store.Row) {
 	if !t.isStored() {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(t.After), func(r store.Row) bool { return r.Expires || o.soleMention(r) != number })
+	for _, r := range t.After {
+		if !r.Expires && contains(r, number) && o.soleMention(r) == number {
+			records = append(records, r)
+		}
+	}
+	return records
+}
+
+// contains rules out most rows cheaply. Each message of a backlog is looked for among the rows of all others.
+func contains(r store.Row, text string) bool {
+	for column, value := range r.Values {
+		if strings.Contains(value, text) || strings.Contains(column, text) {
+			return true
+		}
+	}
+	return false
 }
 
 func (o *Changes) soleMention(r store.Row) (number string) {
