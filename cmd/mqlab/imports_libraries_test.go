@@ -1,0 +1,118 @@
+package main
+
+import "github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+
+// libraries returns the third-party modules and the codecs that each package may import. A package
+// without an entry may import none. Test files are exempt.
+func libraries() map[string][]string {
+	const (
+		amqp     = "mqlab/brokers/wire/amqp"
+		kafka    = "mqlab/brokers/wire/kafka"
+		pulsar   = "mqlab/brokers/wire/pulsar"
+		remoting = "mqlab/brokers/wire/remoting"
+		compress = "github.com/klauspost/compress"
+		franz    = "github.com/twmb/franz-go"
+		lz4      = "github.com/pierrec/lz4"
+		pgx      = "github.com/jackc/pgx"
+		redis    = "github.com/redis/go-redis"
+		schema   = "github.com/google/jsonschema-go"
+		sqlite   = "modernc.org/sqlite"
+		term     = "golang.org/x/term"
+		yaml     = "github.com/goccy/go-yaml"
+	)
+	return map[string][]string{
+		"mqlab/assert":                      {schema},
+		"mqlab/brokers/brokertest":          {"github.com/google/go-cmp", "go.uber.org/goleak"},
+		"mqlab/brokers/kafka":               {kafka, franz},
+		"mqlab/brokers/kafka/tap":           {kafka, franz, "github.com/xdg-go/scram"},
+		"mqlab/brokers/pulsar":              {pulsar, "github.com/apache/pulsar-client-go", "github.com/prometheus/client_golang"},
+		"mqlab/brokers/pulsar/tap":          {pulsar},
+		"mqlab/brokers/rabbitmq":            {amqp, "github.com/rabbitmq/amqp091-go"},
+		"mqlab/brokers/rabbitmq/tap":        {amqp},
+		"mqlab/brokers/rocketmq":            {remoting, "github.com/apache/rocketmq-client-go"},
+		"mqlab/brokers/rocketmq/tap":        {remoting},
+		"mqlab/brokers/standin/amqp":        {amqp},
+		"mqlab/brokers/standin/kafka":       {franz},
+		"mqlab/brokers/standin/pulsar":      {pulsar},
+		"mqlab/brokers/standin/remoting":    {remoting},
+		"mqlab/brokers/wire/kafka":          {franz},
+		"mqlab/brokers/wire/pulsar":         {compress, lz4, "google.golang.org/protobuf/encoding/protowire"},
+		"mqlab/brokers/wire/remoting":       {compress + "/zstd", lz4},
+		"mqlab/cmd/mqlab":                   {"github.com/spf13/cobra", "github.com/spf13/pflag"},
+		"mqlab/cmd/mqlab/interactive":       {term},
+		"mqlab/cmd/mqlab/report":            {schema, "github.com/mattn/go-runewidth"},
+		"mqlab/cmd/mqlab/role/store":        {pgx, redis, sqlite},
+		"mqlab/cmd/mqlab/timeline":          {term, "github.com/mattn/go-runewidth"},
+		"mqlab/compose/database":            {pgx, redis, "github.com/alicebob/miniredis"},
+		"mqlab/compose/native":              {"github.com/shirou/gopsutil"},
+		"mqlab/compose/rocketmq":            {remoting},
+		"mqlab/docs/examples/payment":       {sqlite, "github.com/apache/rocketmq-client-go"},
+		"mqlab/docs/examples/sms":           {sqlite, "github.com/apache/rocketmq-client-go"},
+		"mqlab/gate/launch":                 {"software.sslmate.com/src/go-pkcs12"},
+		"mqlab/gate/tunnel":                 {"golang.org/x/crypto/ssh"},
+		"mqlab/gate/tracer":                 {"golang.org/x/sys", "golang.org/x/net/dns/dnsmessage"},
+		"mqlab/gate/wire":                   {"golang.org/x/sys"},
+		"mqlab/gate/moment":                 {"github.com/hashicorp/golang-lru/v2"},
+		"mqlab/labs":                        {schema, "golang.org/x/sys"},
+		"mqlab/labs/evidence":               {schema},
+		"mqlab/internal/operation":          {pgx, compress, "go.mongodb.org/mongo-driver", "golang.org/x/net/http2"},
+		"mqlab/gate/relay":                  {"golang.org/x/net/http2"},
+		"mqlab/gate/mock":                   {"github.com/emersion/go-smtp", "github.com/emersion/go-sasl"},
+		"mqlab/labs/probe":                  {pgx, redis, "github.com/go-sql-driver/mysql", "go.mongodb.org/mongo-driver", "github.com/google/shlex"},
+		"mqlab/labs/internal/store/connect": {pgx, sqlite, redis, "github.com/go-sql-driver/mysql", "go.mongodb.org/mongo-driver"},
+		"mqlab/labs/internal/store":         {redis, "go.mongodb.org/mongo-driver"},
+		"mqlab/labs/internal/protect/harm":  {"golang.org/x/sys"},
+		"mqlab/labs/source":                 {yaml},
+		"mqlab/internal/textfile":           {"golang.org/x/text"},
+		"mqlab/cmd/mqlab/internal/corpus":   {yaml, compress},
+
+		"mqlab/internal/decrypt":               {"golang.org/x/crypto/chacha20poly1305"},
+		"mqlab/labs/internal/sandbox/database": {pgx, redis, "go.mongodb.org/mongo-driver"},
+		"mqlab/labs/internal/sandbox/files":    {"golang.org/x/sys"},
+		"mqlab/labs/internal/sandbox/folder":   {"golang.org/x/sys"},
+		"mqlab/labs/internal/sandbox/network":  {"golang.org/x/sys"},
+		"mqlab/labs/internal/sandbox/registry": {franz + "/pkg/sr"},
+
+		"mqlab/gate/tracer/internal/entry": {"golang.org/x/sys"},
+		"mqlab/cmd/mqlab/internal/console": {"github.com/spf13/cobra"},
+		"mqlab/cmd/mqlab/internal/exit":    {"github.com/spf13/cobra"},
+		"mqlab/cmd/mqlab/internal/testcmd": {"github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/google/shlex"},
+		"mqlab/compose/container": {
+			yaml, "github.com/testcontainers/testcontainers-go", "github.com/moby/moby", "github.com/containerd/errdefs",
+			"github.com/distribution/reference", "github.com/magiconair/properties",
+			// Not the loader of compose-go, which slows the start of every mqlab process.
+			"github.com/compose-spec/compose-go/v2/format", "github.com/compose-spec/compose-go/v2/template",
+			"github.com/compose-spec/compose-go/v2/types",
+		},
+	}
+}
+
+// fences returns the folders that may import a third-party module, even in a test.
+func fences() map[string][]string {
+	homes := map[string][]string{
+		"github.com/shirou/gopsutil":          {"mqlab/compose/native"},
+		"github.com/testcontainers":           {"mqlab/compose/container"},
+		"github.com/moby/moby":                {"mqlab/compose/container"},
+		"github.com/containerd/errdefs":       {"mqlab/compose/container"},
+		"modernc.org/sqlite":                  {"mqlab/labs/probe", "mqlab/labs/internal", "mqlab/cmd/mqlab/role", "mqlab/docs/examples"},
+		"github.com/jackc/pgx":                {"mqlab/gate/relay", "mqlab/internal/operation", "mqlab/labs/probe", "mqlab/labs/internal", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
+		"github.com/go-sql-driver/mysql":      {"mqlab/gate/relay", "mqlab/labs/probe", "mqlab/labs/internal"},
+		"go.mongodb.org/mongo-driver":         {"mqlab/internal/operation", "mqlab/labs/probe", "mqlab/labs/internal"},
+		"github.com/redis/go-redis":           {"mqlab/labs/probe", "mqlab/labs/internal", "mqlab/labs/explore", "mqlab/cmd/mqlab/role", "mqlab/compose/database"},
+		"github.com/alicebob/miniredis":       {"mqlab/cmd/mqlab/role", "mqlab/compose/database"},
+		"github.com/spf13/cobra":              {"mqlab/cmd/mqlab"},
+		"github.com/goccy/go-yaml":            {"mqlab/labs", "mqlab/compose/container", "mqlab/cmd/mqlab/internal/corpus"},
+		"github.com/google/jsonschema-go":     {"mqlab/labs", "mqlab/assert", "mqlab/cmd/mqlab/report"},
+		"github.com/prometheus/client_golang": {"mqlab/brokers/pulsar"},
+		"google.golang.org/protobuf":          {"mqlab/brokers/wire/pulsar"},
+	}
+	for _, p := range products.All() {
+		homes[p.Client] = append(homes[p.Client], "mqlab/brokers/"+p.Driver.Name(), "mqlab/brokers/wire/"+p.Driver.Name(), "mqlab/brokers/standin", "mqlab/labs/explore") // the engine's tests contain programs
+	}
+	const rocketmq = "github.com/apache/rocketmq-client-go/v2"
+	homes[rocketmq] = append(homes[rocketmq], "mqlab/docs/examples")
+	const amqp, franz = "github.com/rabbitmq/amqp091-go", "github.com/twmb/franz-go"
+	homes[amqp] = append(homes[amqp], "mqlab/cmd/mqlab") // a program in its tests
+	homes[franz] = append(homes[franz], "mqlab/labs/internal/sandbox/registry")
+	return homes
+}
