@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Answers in about five minutes whether a change is sound. It runs the quick tests, which include the recordings,
+# Answers within minutes whether a change is sound. It runs the quick tests, which include the recordings,
 # the linter on the changed packages, and three real programs in the sandbox.
 # Usage: scripts/check.sh [COMMIT]. The changes are those since COMMIT; by default, those that are not committed yet.
 set -euo pipefail
