@@ -15,7 +15,8 @@ import (
 func (n Noise) Keeps(o *Changes, body string) string {
 	for _, p := range placesOf(o) {
 		holds := func(r store.Row) bool { return store.Holds(r, body) }
-		if stored := p.Store != "" || o.Tables[p].Kind == labs.ProbeFile; stored && !n.written[slot{TableID: p}] && slices.ContainsFunc(o.Tables[p].After, holds) {
+		stored := p.Store != "" || o.Tables[p].Kind == labs.ProbeFile
+		if stored && !n.written[slot{TableID: p}] && slices.ContainsFunc(o.Tables[p].After, holds) {
 			return p.Name
 		}
 	}

@@ -327,7 +327,8 @@ func Beyond(with, without []Difference, unfinished []string) []Difference {
 	return slices.DeleteFunc(slices.Clone(with), func(d Difference) bool {
 		alike := func(o Difference) bool {
 			sameWay := o.Surplus == d.Surplus && o.Number == d.Number
-			return sameWay && o.at.TableID == d.at.TableID && (o.at.column == d.at.column || o.at.column == "" && !d.guessed)
+			followsFromRow := o.at.column == "" && !d.guessed
+			return sameWay && o.at.TableID == d.at.TableID && (o.at.column == d.at.column || followsFromRow)
 		}
 		inItsPlace := d.Number == "" && d.Whole && d.Times == 1 // a truncated message has lost its number
 		if inItsPlace || slices.Contains(unfinished, d.Number) {

@@ -1,11 +1,11 @@
 package store
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -38,7 +38,7 @@ func (q Queue) Has(t Table) bool {
 	return named(t.Name)
 }
 
-var afterNamespace = regexp.MustCompile(`([:.]).*`)
+var afterNamespace = lazy.Regexp(`([:.]).*`)
 
 // Namespace returns a pattern for the tables that share the beginning of a name, such as bull:*.
-func Namespace(name string) string { return afterNamespace.ReplaceAllString(name, "$1*") }
+func Namespace(name string) string { return afterNamespace().ReplaceAllString(name, "$1*") }

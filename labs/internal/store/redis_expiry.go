@@ -41,7 +41,8 @@ func (k *redisKey) addExpiry(until time.Time) {
 	if own, taken := values[ExpiryColumn]; taken {
 		values["value."+ExpiryColumn] = own
 	}
-	if values[ExpiryColumn] = "set"; !until.IsZero() {
+	values[ExpiryColumn] = "set"
+	if !until.IsZero() {
 		values[ExpiryColumn] = until.Format("2006-01-02T15:04:05.000Z")
 	}
 	for i := range k.rows {

@@ -84,7 +84,9 @@ func command(patterns, flags []string) error {
 
 // withSandbox adds --sandbox to mqlab's flags if -quick, -record or -old needs it.
 func withSandbox(flags []string) []string {
-	if needed := *quick && !*direct || *record || *old != ""; needed && !slices.Contains(flags, "--sandbox") {
+	quickInSandbox := *quick && !*direct
+	needed := quickInSandbox || *record || *old != ""
+	if needed && !slices.Contains(flags, "--sandbox") {
 		return append(flags, "--sandbox")
 	}
 	return flags

@@ -40,7 +40,8 @@ func recorded(testdata fs.FS, cases []testCase) (found []testCase, _ error) {
 		return nil, err
 	}
 	for _, c := range cases {
-		if c.only = faults[c.name]; c.only != nil {
+		c.only = faults[c.name]
+		if c.only != nil {
 			found = append(found, c)
 		}
 	}

@@ -41,7 +41,8 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 		return "", err
 	}
 	if err := requireWork(j.history); err != nil { // no fault may run without work to compare
-		if j.baseline = j.dropped(runs); j.baseline.Messages == nil || j.outcomeOfBaseline() != evidence.Lost {
+		j.baseline = j.dropped(runs)
+		if j.baseline.Messages == nil || j.outcomeOfBaseline() != evidence.Lost {
 			return "", err
 		}
 		state.Gaps = nil
@@ -131,7 +132,8 @@ func (runs *faultless) playIdle() (err error) {
 	varied := run.Sending()
 	varied.Varied = true
 	runs.idleVaried, err = runs.Reference(varied)
-	if runs.idle = runs.idleVaried; err == nil && len(runs.idle.Changes().Tables) > 0 {
+	runs.idle = runs.idleVaried
+	if err == nil && len(runs.idle.Changes().Tables) > 0 {
 		runs.idle, err = runs.Reference(run.Sending())
 	}
 	return err
@@ -139,7 +141,8 @@ func (runs *faultless) playIdle() (err error) {
 
 // varyCounters moves the counters that may supply IDs, and keeps those for which that has turned out to be so.
 func (j *Judge) varyCounters(runs *faultless) error {
-	if j.counters = compare.Counters(runs.watched.Changes()); j.counters == nil {
+	j.counters = compare.Counters(runs.watched.Changes())
+	if j.counters == nil {
 		return nil
 	}
 	moved, err := runs.Reference(j.varied(j.baseScript()))

@@ -2,13 +2,13 @@ package footprint
 
 import (
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
-	"sync"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
-var date = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\d{4}[-/]\d\d|\d\d:\d\d|^20\d\d[01]\d[0-3]\d`) })
+var date = lazy.Regexp(`\d{4}[-/]\d\d|\d\d:\d\d|^20\d\d[01]\d[0-3]\d`)
 
 // isTime reports whether a value looks like a date, or like a Unix time between 2023 and 2033 in any usual unit. Two
 // messages may share such a value by chance.

@@ -41,7 +41,7 @@ func (w *World) Rows(table string) (rows []string) {
 	return rows
 }
 
-// Read implements .
+// Read returns the table that a probe names.
 func (w *World) Read(_ context.Context, p labs.Probe) ([]string, error) { return w.Rows(p.Target), nil }
 
 // Reserve returns the first of some unused message numbers.
