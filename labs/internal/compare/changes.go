@@ -51,12 +51,14 @@ type Changes struct {
 	Began, Ended time.Time // on the program's clock
 	Processes    []int     // the program's process and thread IDs
 	Sessions     []int     // the IDs of its connections to databases
-	Offsets      []int64   // of the last delivery from each partition, sorted
-	Files        []string  // the general names of all that the program has changed on its way, its starts included
-	Removed      []string  // those of Files that it has removed or renamed
-	Puts         []Put     // all of them, of which Tables has only the last to each URL
-	Attempts     int       // the most deliveries or calls that any message has had
-	Moved        []string  // the paths to which it has renamed the file of a message
+	Writes       []store.Writes
+	Unread       []string // the servers and files of which some part could not be read
+	Offsets      []int64  // of the last delivery from each partition, sorted
+	Files        []string // the general names of all that the program has changed on its way, its starts included
+	Removed      []string // those of Files that it has removed or renamed
+	Puts         []Put    // all of them, of which Tables has only the last to each URL
+	Attempts     int      // the most deliveries or calls that any message has had
+	Moved        []string // the paths to which it has renamed the file of a message
 }
 
 // Tables holds the changes in each place.

@@ -195,7 +195,7 @@ func (c *comparison) addExtra(r *row) {
 	case !d.Surplus, kind == labs.ProbeSent, kind == labs.ProbeMock:
 	case c.want.rows[r.place] == nil && c.background.resembles(r): // such as the checkpoint of a later start
 		d.Weight = Doubtful
-	case !d.unused:
+	case !d.unused, c.seedPlaces[r.place]:
 	case kind == labs.ProbeFile:
 		if c.isTemporary(r) {
 			return

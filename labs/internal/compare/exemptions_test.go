@@ -6,7 +6,22 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
+
+func TestAFileOfASeedIsNotTemporary(t *testing.T) {
+	t.Parallel()
+	const order = `orders {"id":"$1"}`
+	withUpload := func(n int, lines ...string) *Changes {
+		o := run(n, lines...)
+		o.Tables.Add(TableID{Name: "in/#.csv"}, Table{Kind: labs.ProbeFile, After: []store.Row{{Values: map[string]string{"path": "in/" + first + ".csv"}}}})
+		return o
+	}
+	n := noNoise().LearnPath([]*Changes{withUpload(1)}, run(1, order)).LearnSeeds(withUpload(1), withUpload(2), Variation{})
+	if got := n.Compare(run(3, order), withUpload(4, order), nil); Count(got, Harmful) != 1 {
+		t.Errorf("got %q", describe(got))
+	}
+}
 
 func TestAKeyOfTheSnapshotIsNoLeftoverLock(t *testing.T) {
 	t.Parallel()

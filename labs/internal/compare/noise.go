@@ -16,13 +16,14 @@ import (
 type kind string
 
 const (
-	aTime     kind = "a time, compared by its distance from the clock"
-	anID      kind = "a generated ID, renamed everywhere"
-	aSerial   kind = "an ID from a sequence, renamed everywhere"
-	aProcess  kind = "a process ID"
-	aSession  kind = "the ID of a connection to the database"
-	someBytes kind = "binary, so only its words are compared"
-	unstable  kind = "not compared"
+	aTime        kind = "a time, compared by its distance from the clock"
+	anID         kind = "a generated ID, renamed everywhere"
+	aSerial      kind = "an ID from a sequence, renamed everywhere"
+	aProcess     kind = "a process ID"
+	aSession     kind = "the ID of a connection to the database"
+	aTransaction kind = "the ID of a transaction of the database"
+	someBytes    kind = "binary, so only its words are compared"
+	unstable     kind = "not compared"
 )
 
 // mask covers the tokens of a slot. A column may hold an ID in one row and a total in another, so the tokens and the
@@ -31,7 +32,8 @@ type mask struct {
 	kind       kind
 	sequence   int64 // tells the IDs of two sequences apart
 	same, keys []string
-	lengths    []int // of the tokens that have differed
+	lengths    []int    // of the tokens that have differed
+	fixed      []string // the words of a whole value that have not
 }
 
 // admitsID reports whether a token may be one of the generated IDs that the mask was learned from.
@@ -82,8 +84,9 @@ func (n Noise) Learn(plain, varied *Changes, v Variation) Noise {
 	for _, c := range v.Counters {
 		v.Sequences = append(slices.Clip(v.Sequences), c.By)
 	}
-	masks := map[slot]mask{}
-	for s, samples := range n.samples(plain, varied) {
+	all := n.samples(plain, varied)
+	masks := wholeMasks(all)
+	for s, samples := range all {
 		m, differing := mask{}, []sample(nil)
 		for _, x := range samples {
 			if x.plain != x.varied {
@@ -96,7 +99,7 @@ func (n Noise) Learn(plain, varied *Changes, v Variation) Noise {
 			continue
 		}
 		m.kind, m.sequence = classify(s, differing, plain, varied, v.Sequences)
-		if m.kind == aSession && m.same != nil { // the column holds other numbers too, and the IDs may be as small
+		if isSmall := m.kind == aSession || m.kind == aTransaction; isSmall && m.same != nil { // the column holds other numbers too, and the IDs may be as small
 			m.kind = unstable
 		}
 		masks[s] = m
@@ -133,7 +136,11 @@ func (n Noise) samples(plain, varied *Changes) map[slot][]sample {
 				continue
 			}
 			for column := range pair[0].masked {
-				addSamples(all, firstSlot(p, column), pair[0].name(), tokensOf(pair[0].Values[column]), tokensOf(pair[1].Values[column]))
+				x, whole := sample{pair[0].Values[column], pair[1].Values[column], pair[0].name()}, wholeSlot(p, column)
+				addSamples(all, firstSlot(p, column), x.key, tokensOf(x.plain), tokensOf(x.varied))
+				if x.plain != x.varied && !a.namesMessage(x.plain) && !store.IsBinary(pair[0].Row) {
+					all[whole] = append(all[whole], x)
+				}
 			}
 		}
 	}
@@ -172,7 +179,11 @@ func classify(s slot, samples []sample, plain, varied *Changes, sequences []int6
 		return aSerial, shift
 	case every(func(x sample) bool { return plain.isSession(x.plain) && varied.isSession(x.varied) }):
 		return aSession, 0
+	case every(func(x sample) bool { return plain.isTransaction(x.plain) && varied.isTransaction(x.varied) }):
+		return aTransaction, 0
 	case slices.ContainsFunc(samples, func(x sample) bool { return looksGenerated(x.plain) && looksGenerated(x.varied) }):
+		return anID, 0
+	case neverRepeat(samples):
 		return anID, 0
 	}
 	return unstable, 0
@@ -203,6 +214,11 @@ func (o *Changes) namesProcess(text string) bool {
 func (o *Changes) isSession(text string) bool {
 	id, err := strconv.Atoi(text)
 	return err == nil && slices.Contains(o.Sessions, id)
+}
+
+func (o *Changes) isTransaction(text string) bool {
+	id, err := strconv.ParseInt(text, 10, 64)
+	return err == nil && slices.ContainsFunc(o.Writes, func(w store.Writes) bool { return w.Transactions && id >= w.Saved && id < w.Now })
 }
 
 // sameDistance reports whether two times may be equally far from the clock, at some moment of their runs. Two dates

@@ -65,17 +65,19 @@ func unmatched(rows, others []*row, repeats bool) (rest []*row) {
 	for _, r := range others {
 		counts[keyOf(r)]++
 	}
-	for _, r := range rows {
-		if counts[keyOf(r)] <= 0 {
-			rest = append(rest, r)
-		}
+	// Of equal rows, the one that no ID links to a message is the most likely to be left over.
+	isUnowned := func(r *row) bool { return r.owner == "" }
+	isOwned := func(r *row) bool { return r.owner != "" }
+	matched := map[*row]bool{}
+	for _, r := range append(slices.DeleteFunc(slices.Clone(rows), isUnowned), slices.DeleteFunc(slices.Clone(rows), isOwned)...) {
+		matched[r] = counts[keyOf(r)] > 0
 		if repeats {
 			counts[keyOf(r)] = 1
 		} else {
 			counts[keyOf(r)]--
 		}
 	}
-	return rest
+	return slices.DeleteFunc(slices.Clone(rows), func(r *row) bool { return matched[r] })
 }
 
 // allOwned reports whether each row belongs to a message. It is false for a shared row, or if a fault has broken a link.

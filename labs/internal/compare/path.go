@@ -24,20 +24,27 @@ func (n Noise) LearnPath(looks []*Changes, end *Changes) Noise {
 	if len(looks) > 0 {
 		n.noteExpired(looks[len(looks)-1], end)
 	}
-	n.offsets, n.passing = offsetsIn(end), wordsIn(looks...)
-	for word := range wordsIn(end) {
-		delete(n.passing, word)
-	}
+	n.offsets, n.passing = offsetsIn(end), passingWords(looks, end)
 	return n
 }
 
-// wordsIn returns the tokens in each column of the new and the changed rows.
+// passingWords returns what some looks have on the way, but not in the end.
+func passingWords(looks []*Changes, end *Changes) map[value]bool {
+	words := wordsIn(looks...)
+	for word := range wordsIn(end) {
+		delete(words, word)
+	}
+	return words
+}
+
+// wordsIn returns the values and their tokens in each column of the new and the changed rows.
 func wordsIn(looks ...*Changes) map[value]bool {
 	words := map[value]bool{}
 	for _, o := range looks {
 		for p, table := range o.Tables {
 			for _, r := range table.After {
 				for column, text := range r.Values {
+					words[value{firstSlot(p, column), text}] = true
 					for _, t := range tokensOf(text) {
 						words[value{firstSlot(p, column), t.text}] = true
 					}

@@ -58,6 +58,8 @@ func (s numberSet) in(text string) []string {
 	return slices.DeleteFunc(digitRun().FindAllString(text, -1), func(n string) bool { return !s[n] })
 }
 
+func (s *state) namesMessage(text string) bool { return len(s.numbers.in(text)) > 0 }
+
 func (s *state) all() (rows []*row) {
 	for _, t := range s.rows {
 		rows = append(rows, t...)
@@ -164,6 +166,9 @@ func (m masker) mask(r *row) {
 }
 
 func (m masker) maskValue(r *row, column string) string {
+	if m.coversWhole(r, column) {
+		return "\x00[]"
+	}
 	var masked strings.Builder
 	value, done, s := r.Values[column], 0, firstSlot(r.place, column)
 	for _, t := range tokensOf(value) {
@@ -187,7 +192,7 @@ func (m masker) cover(r *row, s slot, column, text string) bool {
 	}
 	switch mask.kind {
 	case anID:
-		if !mask.admitsID(text) || m.passing[value{firstSlot(r.place, column), text}] {
+		if !mask.admitsID(text) || m.isPlaceholder(r, column, text) {
 			return false
 		}
 		r.ids = append(r.ids, marked[string]{s, column, cmp.Or(uuid().FindString(text), text)})
@@ -201,6 +206,8 @@ func (m masker) cover(r *row, s slot, column, text string) bool {
 		return m.run.namesProcess(text)
 	case aSession:
 		return m.run.isSession(text)
+	case aTransaction:
+		return m.run.isTransaction(text)
 	case "", aTime:
 		return false
 	}

@@ -29,7 +29,7 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 	if err != nil {
 		return f, err
 	}
-	f.Began, f.Ended, f.Sessions = r.began, r.now(), d.Sessions
+	f.Began, f.Ended, f.Sessions, f.Writes = r.began, r.now(), d.Sessions, d.Writes
 	r.watch.with(func() {
 		f.Processes = slices.Collect(maps.Keys(r.watch.threads))
 		f.Files, f.Removed = slices.Collect(maps.Keys(r.watch.ever)), slices.Collect(maps.Keys(r.watch.removed))
@@ -45,6 +45,7 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 	}
 	r.addUnlisted(ctx, &f.Changes, queue)
 	for _, u := range d.Unread {
+		f.Unread = append(f.Unread, cmp.Or(u.Store, u.Name))
 		isWork := u.Store != "" || r.watch.wrote(store.Family(u.Name))
 		if isWork && !r.ignores(u.Store, u.Name) {
 			f.Gaps = append(f.Gaps, history.Gap{Place: u.Name, Why: u.Err.Error(), Unread: true, Counts: len(r.Setup.Probes) == 1})
@@ -121,6 +122,9 @@ func (r *running) addChange(f *Look, c store.Change, queue store.Queue) {
 func (r *running) isWork(files store.Table, numbers []string) bool {
 	if moment.IsLog(files.Name) && r.Ledger.Probed(files.Name) {
 		return false
+	}
+	for _, m := range r.recording.Script.Messages() { // also those with only a seed
+		numbers = append(slices.Clip(numbers), m.Number)
 	}
 	return r.watch.wrote(files.Name) || namesAny(files.Rows, numbers)
 }

@@ -19,6 +19,14 @@ type Difference struct {
 	Changes  []Change
 	Unread   []Unread // the tables that may have changed, and could not be read
 	Sessions []int    // the IDs of the connections that clients have had to a database
+	Writes   []Writes // of each server that counts them
+}
+
+// Writes is a server's own count of its changes, which includes those in places that mqlab does not read.
+type Writes struct {
+	Store        string
+	Saved, Now   int64 // Saved is the count at the snapshot
+	Transactions bool  // it counts by the IDs of its transactions
 }
 
 // Add compares two states of a table, or of a part of a family. Either may be the zero value.

@@ -44,6 +44,7 @@ func (s *Server) AdvanceSequences(ctx context.Context, steps func() int64) (move
 		for _, database := range slices.Sorted(slices.Values(s.base.databases)) {
 			advance(database, postgresSequences)
 		}
+		err = cmp.Or(err, s.skipTransactions(ctx))
 	}
 	return moved, err
 }
