@@ -35,6 +35,9 @@ type Gap struct {
 	Differs bool `json:"differs,omitempty"`
 	// Work is set if the place holds the work of a message, so that only a probe can replace its comparison.
 	Work bool `json:"work,omitempty"`
+	// Step names a step of the work whose loss the comparison would not notice. Position is its place in Profile.One.
+	Step     string `json:"step,omitempty"`
+	Position int    `json:"position,omitempty"`
 }
 
 // Difference is a way in which the stores do not look as they would without a fault.

@@ -170,6 +170,8 @@ func stateNotes(h *history.History) (s sentences) {
 		case gap.Probed:
 		case gap.Unread:
 			s.add(true, "mqlab could not read %s: %s; if %s holds no work, add %s", gap.Place, gap.Why, gap.Place, ignore)
+		case gap.Step != "":
+			s.add(true, "mqlab would not notice the loss of %s: %s; if that loss is harmless, add %s", stepName(h, gap), gap.Why, ignore)
 		case gap.Work:
 			s.add(true, "check %s: %s; mqlab cannot tell whether that only records the failure", gap.Place, gap.Why)
 		case gap.Differs:
@@ -180,6 +182,15 @@ func stateNotes(h *history.History) (s sentences) {
 	}
 	s.add(h.State.Exempt != nil && h.Setup.ComparesState(), "the job queue's own records were not compared: %s", strings.Join(h.State.Exempt, ", "))
 	return s
+}
+
+// stepName names the step of a gap, with its line if that is known.
+func stepName(h *history.History, gap history.Gap) string {
+	frames := h.FramesAt(gap.Position)
+	if len(frames) == 0 {
+		return fmt.Sprintf("the step %q", gap.Step)
+	}
+	return fmt.Sprintf("the step %q at %s", gap.Step, frames[min(history.Telling(h.Sites, frames), len(frames)-1)])
 }
 
 // outageNotes says how long the outages have lasted, where that is not the usual minute.

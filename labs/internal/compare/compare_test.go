@@ -110,7 +110,6 @@ func TestCompare(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			lines := func(text string) []string { return strings.FieldsFunc(text, func(r rune) bool { return r == '|' }) }
 			n := learned(lines(c.usual), lines(c.onTheWay))
 			got := describe(n.Compare(run(3, lines(c.usual)...), run(4, lines(c.got)...), nil))
 			if !strings.HasPrefix(got, c.want) || c.want == "" && got != "" || n.Gaps != nil {

@@ -11,7 +11,8 @@ import (
 // another run, where Noise.Compare only tells what differs.
 type Usual struct {
 	Noise
-	Path   []*Changes // the looks along the way of the first message
+	Path   []*Changes // the looks along the way of the watched messages
+	Steps  []Step     // of those messages
 	End    *Changes
 	Seeded *Changes // the seeds of the same messages alone; nil without a seed
 }

@@ -24,6 +24,7 @@ type Recording struct {
 	Looks     []Look             // one for each episode, until the program is stuck or a fault is not tried
 	Early     *EarlyLook         `json:",omitempty"` // nil if no message has followed up on the fault
 	Path      []*compare.Changes // see Script.Watched
+	Steps     []compare.Step     `json:",omitempty"` // of the watched messages
 	Variation compare.Variation
 
 	// The judge reads none of the following.

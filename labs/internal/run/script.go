@@ -18,7 +18,7 @@ type Script struct {
 	// Batched sends several messages at once to save time. It takes a second such run, in another order, to
 	// establish a difference.
 	Batched bool
-	// Watched adds a look before each change for the first message, and one after the last message.
+	// Watched adds a look before each change for the first two messages, and one after each message.
 	Watched bool
 	// SeedsFirst runs all seeds before the first message, as a batch does.
 	SeedsFirst bool

@@ -8,7 +8,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/internal/compare"
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
@@ -25,7 +24,7 @@ type watch struct {
 	last      map[string]change // by the number of a message
 	settling  bool
 	following bool
-	looks     []*compare.Changes
+	looks     []lookOnTheWay
 
 	looking sync.Mutex // held during a look
 }
@@ -58,7 +57,7 @@ func (w *watch) settle() (done func()) {
 }
 
 // follow turns the looks before each change on or off, and returns those so far.
-func (w *watch) follow(on bool) (looks []*compare.Changes) {
+func (w *watch) follow(on bool) (looks []lookOnTheWay) {
 	w.with(func() { looks, w.looks, w.following = w.looks, nil, on })
 	return looks
 }
@@ -83,8 +82,8 @@ func (r *running) Inspect(ctx context.Context, m moment.Moment) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, timing.LongWait) // the program may have locked a table
 	defer cancel()
-	if found, err := r.look(ctx); err == nil {
-		w.with(func() { w.looks = append(w.looks, &found.Changes) })
+	if found, err := r.lookOnTheWay(ctx); err == nil {
+		w.with(func() { w.looks = append(w.looks, found) })
 	}
 }
 

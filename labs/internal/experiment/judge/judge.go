@@ -179,3 +179,14 @@ func WithGaps(gaps, more []history.Gap) []history.Gap {
 	}
 	return gaps
 }
+
+// withSteps is WithGaps for unseen steps. A place that has a gap already keeps its reason, and gets the step.
+func withSteps(gaps, steps []history.Gap) []history.Gap {
+	gaps = slices.Clone(gaps)
+	for _, step := range steps {
+		if i := slices.IndexFunc(gaps, func(known history.Gap) bool { return known.Place == step.Place }); i >= 0 && gaps[i].Step == "" {
+			gaps[i].Step, gaps[i].Position = step.Step, step.Position
+		}
+	}
+	return WithGaps(gaps, steps)
+}

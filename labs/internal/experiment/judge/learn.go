@@ -49,6 +49,7 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 		return evidence.Lost, nil
 	}
 	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.unfollowed(), j.failing(batch, runs), j.usual.RepeatedCalls()))
+	state.Gaps = withSteps(state.Gaps, j.usual.UnseenSteps(j.history.Profile.One))
 	if j.baseline, err = j.compare(batch, reference); err != nil {
 		return "", err
 	}
@@ -158,7 +159,7 @@ func (j *Judge) learnNoise(runs *faultless) {
 	exempt := func(p compare.TableID, column string) bool {
 		return test.Exempts(strings.TrimPrefix(p.Name, history.EventsTo) + "." + column)
 	}
-	u := compare.Usual{Path: runs.watched.Path, End: runs.watched.Changes()}
+	u := compare.Usual{Path: runs.watched.Path, Steps: runs.watched.Steps, End: runs.watched.Changes()}
 	u.Noise = compare.Noise{Exempt: exempt, Hide: j.Hide.Value, Message: j.Templates}.
 		LearnBackground(runs.idle.Changes(), runs.idleVaried.Changes()).
 		LearnPath(u.Path, u.End).

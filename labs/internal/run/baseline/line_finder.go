@@ -54,6 +54,9 @@ func WantsLines(h *history.History, findings []evidence.Finding) bool {
 	case s.Choice.Dry:
 		return findings[0].Outcome == evidence.Once
 	}
+	if slices.ContainsFunc(h.State.Gaps, func(g history.Gap) bool { return g.Step != "" }) {
+		return true
+	}
 	for i, f := range findings {
 		if f.Fails() && len(h.Profile.One) > 0 {
 			return true
