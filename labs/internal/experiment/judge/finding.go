@@ -59,7 +59,13 @@ func (e *experiment) complete(m *history.Message, differences []compare.Differen
 // weighed returns the differences of a fault, of which only the records of an error still count as bookkeeping.
 func (e *experiment) weighed(c comparison, kind *fault.Kind) []compare.Difference {
 	differences := slices.Clone(c.differences)
+	isReordered := kind == fault.Swap || kind == fault.Collide
+	lacksNotes := isReordered && e.usual.OnlyNotesMissing(differences)
 	for i, d := range differences {
+		if lacksNotes && d.Weight == compare.Harmful {
+			differences[i].Weight = compare.Doubtful
+			differences[i].Text += ", although the rows that the messages update end as usual"
+		}
 		keepsMessage := slices.ContainsFunc(e.messages, func(m history.Message) bool {
 			return m.Place.Name == d.Place && slices.Contains(c.unfinished, m.Number)
 		})
