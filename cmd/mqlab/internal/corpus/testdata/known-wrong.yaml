@@ -157,6 +157,18 @@ search-bulk:
 receipt-mailed-twice:
   says: PASSED
   why: mqlab sees the two equal mails, but does not know whether they are intended.
+key-not-rotated:
+  says: PASSED
+  why: The old key is as random as the new one, so mqlab only names the step that it cannot see.
+large-object-lost:
+  says: PASSED
+  why: mqlab reads no large object, so it only names the step that it cannot see.
+invalidation-lost:
+  says: PASSED
+  why: Redis does not store what is published, so mqlab only names the step that it cannot see.
+ignored-failure-lacks-its-note:
+  says: PASSED
+  why: mqlab sees that the order ends as usual, but does not know whether the missing note matters.
 timer-books-again:
   inPlace: true
   says: SAFE

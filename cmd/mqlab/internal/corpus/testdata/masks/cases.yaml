@@ -5,6 +5,12 @@ prepare: |
   orders() { rabbitmq --sandbox --queue orders --message "$ORDER" --fail-fast "$@"; }
   on_postgres() { orders --server postgres --setup 'psql -q "$PG" -f schema.sql' "$@"; }
   with_session() { orders --server redis --seed 'exec: redis-cli SET session:order-{n} signed-in EX 2592000' "$@"; }
+  with_key() { on_postgres --seed "$PG: INSERT INTO api_keys VALUES ('order-{n}')" "$@"; }
+  with_upload() { orders --seed 'exec: mkdir -p uploads; echo "card,4242" >uploads/order-{n}.csv' "$@"; }
+  payments() {
+    mqlab test --sandbox --request "POST http://127.0.0.1:$HTTP_PORT/" --retry --message '{"id": "order-{n}", "state": "failed"}' \
+      --next '{"id": "order-{n}", "state": "paid"}' "$@"
+  }
 cases:
   stale-ranking:
     why: After a crash, the redelivery skips the refresh. The next message would hide that.
@@ -74,3 +80,75 @@ cases:
     why: Each order gets two equal mails, without any fault. Only the crash before the ack is tried, which is harmless.
     truth: {verdict: NOT SAFE, hazard: baseline, cause: post-repeated, line: 'receipt.py:11'}
     run: BUG=1 orders --mock "smtp://127.0.0.1:$SMTP_PORT" --only 'before the ack' -- python receipt.py
+  binary-uuid:
+    why: Each account has a UUID of 16 bytes, and is created once.
+    truth: {verdict: SAFE}
+    run: SECRET=binary orders -- python signup.py
+  binary-uuid-welcomed-twice:
+    why: A redelivery adds a second welcome, which has nothing but a new UUID of 16 bytes.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'signup.py:38'}
+    run: BUG=1 SECRET=binary orders -- python signup.py
+  salted-hash:
+    why: Each account has the salted hash of a password, and is created once.
+    truth: {verdict: SAFE}
+    run: SECRET=hash orders -- python signup.py
+  code-of-letters:
+    why: Each account has a code of eight letters, and is created once.
+    truth: {verdict: SAFE}
+    run: SECRET=letters orders -- python signup.py
+  audit-with-transaction-id:
+    why: A single INSERT is the work, and its trigger writes in the same transaction.
+    truth: {verdict: SAFE, conditions: [poison]}
+    run: on_postgres -- python address.py
+  ignored-failure-lacks-its-note:
+    why: A late failure is rightly ignored, so the order has one note less.
+    truth: {verdict: SAFE}
+    run: payments -- python order_notes.py
+  key-not-rotated:
+    why: After a crash, the redelivery skips the update, and the leaked key stays valid.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'rotation.py:19'}
+    run: BUG=1 with_key -- python rotation.py
+  key-not-rotated-fixed:
+    why: The marker and the new key are one transaction.
+    truth: {verdict: SAFE, conditions: [poison]}
+    run: with_key -- python rotation.py
+  large-object-lost:
+    why: After a crash, the redelivery finds the invoice, and never stores its text.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'attachment.py:19'}
+    run: BUG=1 on_postgres -- python attachment.py
+  large-object-lost-fixed:
+    why: The invoice and its text are one transaction.
+    truth: {verdict: SAFE, conditions: [poison]}
+    run: on_postgres -- python attachment.py
+  report-stays-private:
+    why: After a crash, the redelivery finds the report registered, and never makes it readable.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'download.py:20'}
+    run: BUG=1 orders -- python download.py
+  report-stays-private-fixed:
+    why: Each delivery makes the report readable.
+    truth: {verdict: SAFE}
+    run: orders -- python download.py
+  invalidation-lost:
+    why: After a crash, the redelivery finds the price, and the web servers keep the old one.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'price_change.py:13'}
+    run: BUG=1 orders --server redis -- python price_change.py
+  upload-stays:
+    why: After a crash, the redelivery finds the import, and never removes the upload with its card number.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'inbox.py:16'}
+    run: BUG=1 with_upload -- python inbox.py
+  upload-stays-fixed:
+    why: Each delivery removes the upload.
+    truth: {verdict: SAFE}
+    run: with_upload -- python inbox.py
+  idle-commands:
+    why: Each command can be repeated, and the lock expires.
+    truth: {verdict: SAFE}
+    run: orders --server redis -- python recent_orders.py
+  idle-statements:
+    why: Each statement can be repeated, and the lock ends with its connection.
+    truth: {verdict: SAFE, conditions: [poison]}
+    run: on_postgres -- python visit.py
+  files-replaced-under-a-lock:
+    why: Each file is replaced as a whole, and a product is added only once.
+    truth: {verdict: SAFE}
+    run: orders -- python catalog.py

@@ -2,3 +2,13 @@ CREATE TABLE scores (id text PRIMARY KEY, player text NOT NULL, points int NOT N
 CREATE MATERIALIZED VIEW ranking AS SELECT player, sum(points) AS points FROM scores GROUP BY player;
 CREATE TABLE shipments (id text PRIMARY KEY, amount int NOT NULL);
 CREATE TABLE refunds (id text PRIMARY KEY, amount int NOT NULL);
+CREATE TABLE handled (id text PRIMARY KEY);
+CREATE TABLE api_keys (id text PRIMARY KEY, token uuid NOT NULL DEFAULT gen_random_uuid());
+CREATE TABLE invoices (id text PRIMARY KEY, document serial);
+CREATE TABLE shops (id int PRIMARY KEY, open boolean, visited timestamptz);
+INSERT INTO shops VALUES (1, true, now());
+CREATE PROCEDURE close_idle_shops() LANGUAGE sql AS $$ UPDATE shops SET open = false WHERE visited < now() - interval '1 year' $$;
+CREATE TABLE addresses (id text PRIMARY KEY, city text NOT NULL);
+CREATE TABLE audit (id text, transaction bigint DEFAULT txid_current());
+CREATE FUNCTION note_change() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO audit VALUES (NEW.id); RETURN NULL; END $$;
+CREATE TRIGGER audited AFTER INSERT ON addresses FOR EACH ROW EXECUTE FUNCTION note_change();
