@@ -19,6 +19,12 @@ type Measurer interface {
 	Ends(ctx context.Context, d Destination) ([]int64, error)
 }
 
+// Emptier is a driver that can make a real broker as good as new.
+type Emptier interface {
+	// Empty removes all that clients have declared and sent. They must have disconnected.
+	Empty(ctx context.Context, at Address) error
+}
+
 // Purger is a driver that can empty a queue.
 type Purger interface {
 	// Purge removes the messages that no consumer holds. A missing queue is not an error.

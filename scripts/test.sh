@@ -32,6 +32,7 @@ few_cases() {
   local code=0
   "$work/corpus" -mqlab "$mqlab" stock-right check-then-insert finally-ack-upsert put-and-named-key streams-timed-ack \
     timer-books-again timer-counts-ticks -- --sandbox || code=1
+  BROKER=native "$work/corpus" -mqlab "$mqlab" readme-example kafka-commit-covers-the-batch -- --sandbox --fail-fast || code=1
   "$work/corpus" -mqlab "$mqlab" recovery-marks-first two-sweepers-take-one-row zombie-after-cut && return $code
 }
 loopback_only() { local status && status=$("$mqlab" broker status) && echo "$status" && [[ $status != *"all interfaces"* ]]; }

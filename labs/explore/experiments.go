@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"sync/atomic"
 	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -15,7 +14,6 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/experiment/judge"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/experiment"
 	"github.com/mqlab/mqlab/labs/internal/run"
@@ -35,34 +33,22 @@ func (t *Test) way() labs.Way {
 
 // performExperiments gives each fault a world of its own.
 func (t *Test) performExperiments(ctx context.Context, reserve func(int64) (int64, error)) (_ *Result, err error) {
-	began, c := time.Now(), sandbox.Config{Brokers: t.brokers()}
+	began, pool, c := time.Now(), newBrokerPool(t), sandbox.Config{}
+	defer func() { err = errors.Join(err, pool.close()) }()
+	if t.Broker.Origin().Product != brokers.NoProduct {
+		c.Brokers = &sandbox.Brokers{Driver: t.Driver, Start: pool.start}
+	}
 	if !t.Lab.Scenario.Test.NoQuickStart {
 		if c.Caches, err = quickstart.New(); err != nil {
 			return nil, err
 		}
 	}
 	defer func() { err = errors.Join(err, c.Caches.Close()) }()
-	return t.withSandbox(ctx, c, func(box *sandbox.Sandbox) (*Result, error) { return t.experiment(ctx, box, began, reserve) })
-}
-
-// brokers gives the first world the test's own broker, and each further run a new one.
-func (t *Test) brokers() *sandbox.Brokers {
-	if t.Broker.Origin().Product == brokers.NoProduct {
-		return nil
-	}
-	var used atomic.Bool
-	return &sandbox.Brokers{Driver: t.Driver, Start: func(ctx context.Context) (brokers.Control, wire.Protocol, error) {
-		if !used.Swap(true) {
-			return t.Broker, t.Protocol, nil
-		}
-		control, protocol, err := t.NewBroker(ctx)
-		protocol.Login = t.Protocol.Login
-		return control, protocol, err
-	}}
+	return t.withSandbox(ctx, c, func(box *sandbox.Sandbox) (*Result, error) { return t.experiment(ctx, box, pool, began, reserve) })
 }
 
 // experiment makes each fault an experiment that begins with a snapshot of the sandbox.
-func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, began time.Time, reserve func(int64) (int64, error)) (*Result, error) {
+func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, pool *brokerPool, began time.Time, reserve func(int64) (int64, error)) (*Result, error) {
 	first, err := reserve(1)
 	if err != nil {
 		return nil, err
@@ -75,6 +61,7 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, began time.
 		Sandbox: &privateWorld{Sandbox: box, test: *t, began: began, shared: shared}, Scenario: &t.Lab.Scenario, First: first,
 		Failed: t.Failed, Budget: agenda.NewBudget(timing.System{}, t.Setup.Choice.Budget, time.Since(t.Began)), Findings: t.Judge,
 		Filter: func() judge.Filter { return shared.Filter(hide) }, Withhold: t.topology.Withhold, Progress: t.Progress,
+		SlowBrokers: pool.isSlow(),
 	}
 	if t.Recording != nil {
 		x.Archive = judge.NewArchive()

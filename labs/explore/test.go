@@ -38,6 +38,8 @@ type Test struct {
 	State    string // the state folder
 	// NewBroker starts another broker like Broker. Without it, all faults of a test in the sandbox share one world.
 	NewBroker func(context.Context) (brokers.Control, wire.Protocol, error)
+	// NewProtocol returns another value like Protocol. With it, an emptied real broker may serve several runs.
+	NewProtocol func() wire.Protocol
 	// Enter starts the container of a service, and returns the connection to Serve in that container.
 	Enter    func(context.Context) (conn io.ReadWriteCloser, leave func(), err error)
 	Judge    Judge

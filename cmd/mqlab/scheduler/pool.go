@@ -70,8 +70,8 @@ func (p *Pool) attempt(
 	return r, err
 }
 
-// choicesFor lets auto stand for the simulated broker in the sandbox. Each experiment needs a new broker, and with a real
-// one, the experiments take turns.
+// choicesFor lets auto stand for the simulated broker in the sandbox. Each experiment needs an empty broker, and a real
+// one is slower to provide and cannot skip time.
 func (p *Pool) choicesFor(l *labs.Lab) []compose.Choice {
 	if !l.Scenario.Way().StartsStores() {
 		return p.Choices

@@ -10,10 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/internal/run"
 )
 
 // machine is what a machine offers the experiments.
@@ -102,15 +100,15 @@ func whileIdle(ctx context.Context, period time.Duration, grow func()) {
 }
 
 // whyInTurns returns why two worlds could not be kept apart, or "".
-func whyInTurns(sc *labs.Scenario, k run.Knowledge, fixedPorts bool) string {
-	switch broker := k.Setup.Broker; {
-	case broker.Product != brokers.NoProduct && !broker.Simulated():
+func (t *Test) whyInTurns() string {
+	switch sc := t.Scenario; {
+	case t.SlowBrokers:
 		return "each needs a real broker of its own; --broker simulated is much faster"
 	case len(sc.Test.Reach) > 0:
 		return "they share the servers of --reach"
-	case fixedPorts:
+	case t.Sandbox.HasFixedPorts():
 		return "a command of --server listens on an address other than " + labs.PortPlaceholder
-	case k.Listens && mayCallProgram(sc):
+	case t.known.Listens && mayCallProgram(sc):
 		return "a probe, a seed or --send may need the program on its usual port"
 	}
 	return ""

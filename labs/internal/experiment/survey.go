@@ -81,7 +81,7 @@ func (t *Test) survey(ctx context.Context) error {
 	m, chosen := thisMachine(), t.known.Setup.Choice.Parallel
 	worlds := cmp.Or(chosen, m.carries(t.known.Loading))
 	most := cmp.Or(chosen, m.holds(2*worlds))
-	if why := whyInTurns(t.Scenario, t.known, t.Sandbox.HasFixedPorts()); why != "" && most > 1 {
+	if why := t.whyInTurns(); why != "" && most > 1 {
 		worlds, most = 1, 1
 		t.Sandbox.Say("faults", "take turns, because "+why)
 	}
