@@ -21,6 +21,7 @@ jobs:
           - rights
           - clocks
           - accounts
+          - large
           - masks
           - arrival
           - blind

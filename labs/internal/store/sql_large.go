@@ -3,6 +3,7 @@ package store
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strconv"
@@ -42,12 +43,39 @@ func (t *sqlTable) follow(ctx context.Context) (finder, error) {
 			return nil, err
 		}
 	}
+	if noted := t.noted(ctx); noted != "" {
+		l.recent, s.cheap = noted, true
+	}
 	if t.keys != nil {
 		if err := t.scan(ctx, "ORDER BY 1 DESC LIMIT 1", nil, func(r record) error { l.highest = []string{r[0]}; return nil }); err != nil {
 			return nil, err
 		}
 	}
 	return s.start(ctx)
+}
+
+// NotesPrefix begins the result of NotesOf.
+const NotesPrefix = "mqlab_notes_"
+
+// NotesOf names the table in the database mysql in which a sandbox notes the keys of the changed rows of a large table.
+func NotesOf(database, table string) string {
+	return fmt.Sprintf("%s%.8x", NotesPrefix, sha256.Sum256([]byte(database+"."+table)))
+}
+
+// noted returns a condition for the rows in those notes, or "" if the table has none that this login can read.
+func (t *sqlTable) noted(ctx context.Context) string {
+	if t.in.dialect.kind != labs.ProbeMySQL || t.keys == nil {
+		return ""
+	}
+	var database string
+	if t.in.tx.QueryRowContext(ctx, "SELECT DATABASE()").Scan(&database) != nil {
+		return ""
+	}
+	notes := "SELECT * FROM mysql." + NotesOf(database, t.Name)
+	if _, err := t.in.records(ctx, notes+" LIMIT 0"); err != nil {
+		return ""
+	}
+	return "(" + strings.Join(t.keys, ", ") + ") IN (" + notes + ")"
 }
 
 func (l *largeSQL) where(ctx context.Context, condition string, args []any, visit visitor) error {

@@ -21,7 +21,8 @@ type sqlTable struct {
 	pages      []int // of a dormant SQLite table
 }
 
-func (t *sqlTable) prepare(ctx context.Context) (older size, err error) {
+// describe reads the keys and the columns.
+func (t *sqlTable) describe(ctx context.Context) error {
 	keys, keysErr := t.in.records(ctx, t.in.dialect.keys, t.id)
 	references, referencesErr := t.in.records(ctx, t.in.dialect.references, t.id)
 	t.keys, t.References = nil, nil
@@ -35,7 +36,11 @@ func (t *sqlTable) prepare(ctx context.Context) (older size, err error) {
 		last := &t.References[len(t.References)-1]
 		last.Columns, last.To = append(last.Columns, r[1]), append(last.To, r[3])
 	}
-	if err := cmp.Or(keysErr, referencesErr, t.scan(ctx, "LIMIT 0", nil, nil)); err != nil {
+	return cmp.Or(keysErr, referencesErr, t.scan(ctx, "LIMIT 0", nil, nil))
+}
+
+func (t *sqlTable) prepare(ctx context.Context) (older size, err error) {
+	if err := t.describe(ctx); err != nil {
 		return older, err
 	}
 	lengths := []string{"0"}

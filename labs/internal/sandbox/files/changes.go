@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
 	"github.com/mqlab/mqlab/labs/internal/store"
+	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
 )
 
 // Changes adds the files and the tables of SQLite that differ from a clone. A path in the working folder is relative.
@@ -34,7 +35,7 @@ func (f *Files) Changes(ctx context.Context, since *Files, d *store.Difference) 
 	}
 	delete(changed, "")
 	for _, path := range slices.Sorted(maps.Keys(changed)) {
-		if err := compare(ctx, before, after, path, d); err != nil {
+		if err := f.compareWith(ctx, since, path, d); err != nil {
 			d.Unread = append(d.Unread, store.Unread{Name: path, Err: err})
 		}
 	}
@@ -79,7 +80,23 @@ func differs(before, after string) bool {
 	return !folder.Same(a, b)
 }
 
-func compare(ctx context.Context, before, after confine.View, path string, d *store.Difference) (failure error) {
+func (f *Files) compareWith(ctx context.Context, since *Files, path string, d *store.Difference) error {
+	before, after := since.View(), f.View()
+	if !sqlitecopy.IsSQLite(before.Path(path)) || !sqlitecopy.IsSQLite(after.Path(path)) {
+		return compareWhole(ctx, before, after, path, d)
+	}
+	earlier, err := since.mirrors.Fixed(ctx, path, before.Path(path))
+	if err != nil {
+		return err
+	}
+	later, err := f.mirrors.Updated(ctx, path, after.Path(path))
+	if err != nil {
+		return err
+	}
+	return d.AddSQLite(ctx, path, earlier, later)
+}
+
+func compareWhole(ctx context.Context, before, after confine.View, path string, d *store.Difference) (failure error) {
 	states := map[string][2]store.Table{}
 	for side, view := range []confine.View{before, after} {
 		err := store.ReadFile(ctx, view, path, func(name string, t store.Table, err error) {

@@ -63,6 +63,15 @@ func (m *Mirror) Changed(earlier *Mirror, root int) (leaves []Leaf, err error) {
 	return leaves, err
 }
 
+// Without returns the leaves whose content others lacks.
+func Without(leaves, others []Leaf) []Leaf {
+	sums := make(map[uint64]bool, len(others))
+	for _, other := range others {
+		sums[other.sum] = true
+	}
+	return slices.DeleteFunc(slices.Clone(leaves), func(l Leaf) bool { return sums[l.sum] })
+}
+
 // children returns the pages below an interior page, and the highest rowid of each but the last.
 func (m *Mirror) children(page int) (pages []int, bounds []int64) {
 	const header, longestCell = 12, 13
@@ -90,16 +99,24 @@ func varint(b []byte) (n int64) {
 // Overwritten reports whether a value that is longer than a page may have changed in place, which leaves its leaf as
 // it was. The further pages of such a value begin with the number of the next one, as the list of free pages does.
 func (m *Mirror) Overwritten(earlier *Mirror) bool {
+	return m.hasChangedOverflow(earlier, func(next, was []byte) bool { return next[0] == 0 && bytes.Equal(next, was) })
+}
+
+// LongValuesDiffer is the cautious form of Overwritten. It also holds if a further page of a long value has been reused.
+func (m *Mirror) LongValuesDiffer(earlier *Mirror) bool {
+	return m.hasChangedOverflow(earlier, func(next, was []byte) bool { return next[0] == 0 && was[0] == 0 })
+}
+
+// hasChangedOverflow passes the first bytes of each changed page that is in use in both states to a function.
+func (m *Mirror) hasChangedOverflow(earlier *Mirror, matches func(next, was []byte) bool) bool {
 	if m.pageSize != earlier.pageSize {
 		return false // every leaf differs
 	}
 	free := earlier.freePages()
 	maps.Copy(free, m.freePages())
 	for page := range min(len(m.sums), len(earlier.sums)) {
-		if m.sums[page] != earlier.sums[page] && !free[page] {
-			if next := m.beginning(page, 4); next[0] == 0 && bytes.Equal(next, earlier.beginning(page, 4)) {
-				return true
-			}
+		if isChanged := m.sums[page] != earlier.sums[page] && !free[page]; isChanged && matches(m.beginning(page, 4), earlier.beginning(page, 4)) {
+			return true
 		}
 	}
 	return false

@@ -46,6 +46,9 @@ type Mirror struct {
 // New returns an empty mirror of a database.
 func New(path string) *Mirror { return &Mirror{source: path} }
 
+// Follow gives the database another path, as a new mount does.
+func (m *Mirror) Follow(path string) { m.source = path }
+
 // Path returns the file of an updated mirror. A connection to it must not outlast the next update.
 func (m *Mirror) Path() string { return m.copy.Name() }
 
