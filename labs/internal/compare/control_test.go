@@ -7,7 +7,9 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
-func lines(text string) []string { return strings.FieldsFunc(text, func(r rune) bool { return r == '|' }) }
+func lines(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return r == '|' })
+}
 
 // watched returns what a program does whose message leads through some states, with a step between each two.
 func watched(step Step, states ...string) Usual {

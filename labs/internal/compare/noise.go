@@ -161,6 +161,9 @@ func classify(s slot, samples []sample, plain, varied *Changes, sequences []int6
 	every := func(holds func(sample) bool) bool {
 		return !slices.ContainsFunc(samples, func(x sample) bool { return !holds(x) })
 	}
+	inBoth := func(holds func(*Changes, string) bool) bool {
+		return every(func(x sample) bool { return holds(plain, x.plain) && holds(varied, x.varied) })
+	}
 	followsClock := func(x sample) bool {
 		a, isTime := timeOf(x.plain, plain.Began)
 		b, alsoTime := timeOf(x.varied, varied.Began)
@@ -173,13 +176,13 @@ func classify(s slot, samples []sample, plain, varied *Changes, sequences []int6
 		return unstable, 0
 	case every(followsClock):
 		return aTime, 0
-	case every(func(x sample) bool { return plain.namesProcess(x.plain) && varied.namesProcess(x.varied) }):
+	case inBoth((*Changes).namesProcess):
 		return aProcess, 0
 	case slices.Contains(sequences, shift):
 		return aSerial, shift
-	case every(func(x sample) bool { return plain.isSession(x.plain) && varied.isSession(x.varied) }):
+	case inBoth((*Changes).isSession):
 		return aSession, 0
-	case every(func(x sample) bool { return plain.isTransaction(x.plain) && varied.isTransaction(x.varied) }):
+	case inBoth((*Changes).isTransaction):
 		return aTransaction, 0
 	case slices.ContainsFunc(samples, func(x sample) bool { return looksGenerated(x.plain) && looksGenerated(x.varied) }):
 		return anID, 0

@@ -8,7 +8,7 @@ prepare: |
       INSERT INTO payments SELECT $2, seq % 1000, seq % 500 FROM $1;
       INSERT INTO accounts SELECT seq + 6, 0 FROM $1 WHERE seq <= 300000;"
   }
-  orders() { rabbitmq --sandbox --queue orders --message "$ORDER" "$@" -- python payments.py; }
+  orders() { rabbitmq --sandbox --queue orders --message "$ORDER" "$@" -- python big_ledger.py; }
   on_postgres() {
     start_postgres
     schema "generate_series(1, $ROWS) seq" "'old-' || seq" | sql
@@ -39,13 +39,13 @@ cases:
     run: on_sqlite
   million-rows-postgres-loses-credit:
     why: After a crash between the commits, the redelivery finds the payment, and skips the balance.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'payments.py:32'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'big_ledger.py:32'}
     run: BUG=1 on_postgres --fail-fast
   million-rows-mysql-loses-credit:
     why: After a crash between the commits, the redelivery finds the payment, and skips the balance.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'payments.py:32'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'big_ledger.py:32'}
     run: BUG=1 on_mysql --fail-fast
   million-rows-sqlite-loses-credit:
     why: After a crash between the commits, the redelivery finds the payment, and skips the balance.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'payments.py:32'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'big_ledger.py:32'}
     run: BUG=1 on_sqlite --fail-fast

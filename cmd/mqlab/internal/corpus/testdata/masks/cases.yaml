@@ -134,12 +134,12 @@ cases:
     run: BUG=1 orders --server redis -- python price_change.py
   upload-stays:
     why: After a crash, the redelivery finds the import, and never removes the upload with its card number.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'inbox.py:16'}
-    run: BUG=1 with_upload -- python inbox.py
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'upload.py:16'}
+    run: BUG=1 with_upload -- python upload.py
   upload-stays-fixed:
     why: Each delivery removes the upload.
     truth: {verdict: SAFE}
-    run: with_upload -- python inbox.py
+    run: with_upload -- python upload.py
   idle-commands:
     why: Each command can be repeated, and the lock expires.
     truth: {verdict: SAFE}

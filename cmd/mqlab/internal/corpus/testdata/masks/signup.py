@@ -18,7 +18,7 @@ db.execute("CREATE TABLE IF NOT EXISTS welcomes (secret)")
 def salted_hash() -> str:
     salt = os.urandom(16)
     digest = hashlib.pbkdf2_hmac("sha256", b"initial", salt, 100)
-    return "$pbkdf2-sha256$100$" + "$".join(base64.b64encode(part, b"./").decode().rstrip("=") for part in (salt, digest))
+    return "$pbkdf2$100$" + "$".join(base64.b64encode(part, b"./").decode().rstrip("=") for part in (salt, digest))
 
 
 def new_secret() -> str | bytes:

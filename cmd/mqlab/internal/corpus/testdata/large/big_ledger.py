@@ -1,4 +1,4 @@
-"""Stores a payment, and adds it to a balance. STORE selects the database. With BUG, each is a transaction of its own."""
+"""Stores a payment, and adds it to a balance. STORE selects the database. With BUG, a commit lies between."""
 
 import os
 import sqlite3
