@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/child"
 )
@@ -32,17 +31,8 @@ func (g *Group) recipeFor(s labs.Server, env []string) (r recipe, err error) {
 	if err != nil {
 		return r, err
 	}
-	if g.sandboxed() { // the folder must be among the sandbox's files, and the same after a restore
-		r.command = fmt.Sprintf(`dir="${TMPDIR:-/tmp}/mqlab-server-%s" && mkdir -p "$dir" && cd "$dir" && %s`, s.Name, r.command)
-		return r, nil
-	}
-	dir, remove, err := tempdir.New()
-	if err != nil {
-		return r, fmt.Errorf("create a folder for %s: %w", s.Name, err)
-	}
-	g.cleanups = append(g.cleanups, func() { _ = remove() }) // the data is disposable
-	r.command = "cd " + child.Quote(dir) + " && " + r.command
-	return r, nil
+	r.command, err = g.site().inEmptyFolder(s.Name, r.command)
+	return r, err
 }
 
 func nats() (recipe, error) {

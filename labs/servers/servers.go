@@ -129,8 +129,6 @@ func inUse(port int) error {
 	return fmt.Errorf("port %d is in use, so the program would reach another server; stop that server, or choose another port", port)
 }
 
-func (g *Group) sandboxed() bool { return g.Fence != nil && g.Fence.Sandbox != nil }
-
 // lead makes the ports that programs expect end at a server.
 func (g *Group) lead(s *server) {
 	if g.Fence == nil {
@@ -148,11 +146,10 @@ func (g *Group) launch(ctx context.Context, s *server, env []string) (err error)
 	command := strings.ReplaceAll(s.command, labs.PortPlaceholder, strconv.Itoa(s.listen))
 	if g.Clock != nil {
 		obstacle, err := g.launchTraced(ctx, s, command, env)
-		if obstacle != nil && g.sandboxed() {
-			return fmt.Errorf("it would run outside the sandbox: %w", obstacle)
-		}
 		if obstacle != nil {
-			g.Clock.Spoil(fmt.Errorf("the server for port %d runs in real time: %w", s.port, obstacle))
+			if err := g.site().withoutTracer(s, obstacle); err != nil {
+				return err
+			}
 		}
 		if s.Child != nil {
 			return err
@@ -178,12 +175,7 @@ func (g *Group) launchTraced(ctx context.Context, s *server, command string, env
 			g.Fence.Serve(address)
 		}
 	}}
-	done := func() {}
-	if g.sandboxed() {
-		t.Command = []string{command}
-		done = g.Fence.Guide(context.WithoutCancel(ctx), &t)
-		command = t.Command[0]
-	}
+	command, done := g.site().confine(ctx, command, &t)
 	if s.Child, obstacle = child.SpawnTraced(command, t, done); obstacle != nil {
 		return obstacle, nil
 	}

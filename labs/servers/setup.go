@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
@@ -64,8 +63,7 @@ func requireAddresses(command string) string {
 
 // run runs a command line to its end. Processes that the command leaves behind run until Stop.
 func (g *Group) run(ctx context.Context, t tracer.Options) (refusal, err error) {
-	hasServers := len(g.servers)+len(g.databases) > 0 || g.sandboxed()
-	if hasServers && g.Clock != nil && g.Clock.Err() == nil {
+	if g.site().hasServers() && g.Clock != nil && g.Clock.Err() == nil {
 		t.Clock = g.Clock
 	}
 	var c *child.Child
@@ -87,15 +85,5 @@ func (g *Group) run(ctx context.Context, t tracer.Options) (refusal, err error) 
 	if c.Helper != nil {
 		refusal = c.Helper.Refused()
 	}
-	return refusal, g.failureOf(c)
-}
-
-// failureOf adds the output in a sandbox, where the user cannot run the command again to see it.
-func (g *Group) failureOf(c *child.Child) error {
-	const lines = 30
-	err, output := c.Failure(), c.Lines(lines)
-	if err == nil || !g.sandboxed() || !strings.Contains(output, "\n") {
-		return err
-	}
-	return fmt.Errorf("%w; its last lines:\n%s", err, output)
+	return refusal, g.site().failureOf(c)
 }

@@ -32,21 +32,17 @@ func (s *sender) route(ctx context.Context, to string, m brokers.Message) (broke
 	return m, nil
 }
 
-func (s *sender) routeToQueue(ctx context.Context, driver brokers.Exchanger, queue string, m brokers.Message) (_ brokers.Message, err error) {
-	broker, sandboxed := s.Broker.Origin(), s.Scenario.Test.Sandbox
-	bindings, known := s.Supplier.Routes(queue)
-	if !known {
-		bindings, err = driver.Bindings(ctx, broker.Address, queue)
-		if needed := sandboxed || m.Route != (message.Route{}); err != nil && needed {
-			return m, err
-		}
-		s.Supplier.Learn(queue, bindings)
+func (s *sender) routeToQueue(ctx context.Context, driver brokers.Exchanger, queue string, m brokers.Message) (brokers.Message, error) {
+	broker := s.Broker.Origin()
+	bindings, err := s.usableBindings(ctx, driver, queue, m.Route)
+	if err != nil {
+		return m, err
 	}
 	if s.comesIndirectly(m, bindings) {
 		m.Route, m.Sample = message.Route{}, new(m.Sample.AfterDelay())
 		s.Supplier.Bypass(queue)
 	}
-	m.Route, err = topology.ToQueue(queue, m.Route, bindings, sandboxed)
+	m.Route, err = topology.ToQueue(queue, m.Route, bindings)
 	_, serverNamed := message.OfAlias(queue)
 	unbound := m.Route.Exchange != "" && len(topology.From(m.Route.Exchange, bindings)) == 0
 	if mayBind := !broker.Adopted && !serverNamed; unbound && mayBind {
@@ -56,6 +52,23 @@ func (s *sender) routeToQueue(ctx context.Context, driver brokers.Exchanger, que
 		return m, history.Obstacle{Err: fmt.Errorf("find the way to %s: %w", queue, err)}
 	}
 	return m, nil
+}
+
+// usableBindings returns the bindings by which a message may reach a queue. An exchange may lead to other people's
+// queues, so only a test in the sandbox takes a binding unasked.
+func (s *sender) usableBindings(ctx context.Context, driver brokers.Exchanger, queue string, given message.Route) (_ []message.Route, err error) {
+	usable := s.Scenario.Test.Sandbox || given != (message.Route{})
+	bindings, known := s.Supplier.Routes(queue)
+	if !known {
+		if bindings, err = driver.Bindings(ctx, s.Broker.Origin().Address, queue); err != nil && usable {
+			return nil, err
+		}
+		s.Supplier.Learn(queue, bindings)
+	}
+	if !usable {
+		return nil, nil
+	}
+	return bindings, nil
 }
 
 // comesIndirectly reports whether a sample was recorded on its way to another queue of the program, such as a delay

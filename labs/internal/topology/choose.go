@@ -21,9 +21,8 @@ func narrow(routes []message.Route, fits func(message.Route) bool) []message.Rou
 	return slices.DeleteFunc(slices.Clone(routes), func(r message.Route) bool { return !fits(r) })
 }
 
-// ToQueue completes the route that the user has given. The result is empty for the direct way. An exchange may lead to
-// other people's queues, so only a test in the sandbox takes a binding unasked.
-func ToQueue(queue string, given message.Route, bindings []message.Route, sandboxed bool) (message.Route, error) {
+// ToQueue completes the route that the user has given. The result is empty for the direct way.
+func ToQueue(queue string, given message.Route, bindings []message.Route) (message.Route, error) {
 	choices := Choices(queue, bindings)
 	switch {
 	case given.Exchange == message.DefaultExchange:
@@ -32,7 +31,7 @@ func ToQueue(queue string, given message.Route, bindings []message.Route, sandbo
 		return withExchange(given, choices)
 	case given.Exchange != "":
 		return withKey(queue, given, bindings)
-	case sandboxed && len(choices) == 1:
+	case len(choices) == 1:
 		return choices[0], nil
 	}
 	first, _ := message.OfAlias(queue)

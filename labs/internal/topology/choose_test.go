@@ -15,14 +15,13 @@ func route(text string) message.Route {
 func TestToQueue(t *testing.T) {
 	for _, c := range []struct {
 		queue, given, bindings string
-		sandboxed              bool
 		want, refusal          string
 	}{
-		{queue: "q", bindings: "a/x"},
-		{queue: "q", bindings: "a/x", sandboxed: true, want: "a/x"},
-		{queue: "q", bindings: "a/q a/x", sandboxed: true, want: "a/x"},
-		{queue: "q", bindings: "a/x a/y", sandboxed: true},
-		{queue: "q", given: "amq.default", bindings: "a/x", sandboxed: true},
+		{queue: "q"},
+		{queue: "q", bindings: "a/x", want: "a/x"},
+		{queue: "q", bindings: "a/q a/x", want: "a/x"},
+		{queue: "q", bindings: "a/x a/y"},
+		{queue: "q", given: "amq.default", bindings: "a/x"},
 		{queue: "q", given: "/y", bindings: "a/x b/y", want: "b/y"},
 		{queue: "q", given: "/x.1", bindings: "a/x.* a/y.*", want: "a/x.1"},
 		{queue: "q", given: "/x.1", bindings: "a/x.* b/y.*", refusal: "--exchange"},
@@ -35,7 +34,7 @@ func TestToQueue(t *testing.T) {
 		for text := range strings.FieldsSeq(c.bindings) {
 			bindings = append(bindings, route(text))
 		}
-		got, err := ToQueue(c.queue, route(c.given), bindings, c.sandboxed)
+		got, err := ToQueue(c.queue, route(c.given), bindings)
 		right := err == nil && got == route(c.want)
 		if c.refusal != "" {
 			right = err != nil && strings.Contains(err.Error(), c.refusal)

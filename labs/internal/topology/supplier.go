@@ -77,11 +77,12 @@ func (s *Supplier) covers(r wire.Resource) bool {
 	if _, withheld := s.withheld.Load(r); withheld {
 		return false
 	}
-	sc := s.scenario
-	if r.Kind == wire.Exchange {
-		return sc.Test.Sandbox || s.named(r)
+	isExchange := r.Kind == wire.Exchange
+	if s.named(r) {
+		return isExchange
 	}
-	return sc.Test.Sandbox && !s.named(r) && r.Name != sc.Destination.Name()
+	isTested := !isExchange && r.Name == s.scenario.Destination.Name()
+	return s.scenario.Test.Sandbox && !isTested
 }
 
 func (s *Supplier) named(r wire.Resource) bool {

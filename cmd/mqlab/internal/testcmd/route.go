@@ -69,7 +69,7 @@ func (a *Tester) adviseOnRoutes(t *testreport.Test, clues explore.Clues) {
 			a.Note("    %s", commandWith(t.Lab, r.Flags()))
 		}
 		a.adviseOnPatterns(routes)
-	case unnamed && sc.Test.Sandbox && routes[0].Tag == "":
+	case unnamed && automatic && routes[0].Tag == "":
 		a.Note("  %s has %d bindings; if the handler depends on them, test each, as with %s", name, len(routes), source.Shell(routes[0].Flags()...))
 	}
 }
