@@ -32,6 +32,8 @@ type Fence struct {
 	detours map[uint16]detour // by the port on which the server listens
 	served  map[string]bool   // the addresses that servers have bound
 	own     map[string]bool   // the addresses that programs have bound
+	moved   map[string]bool   // those that programs have asked for, and have got another port instead
+	sought  map[string]bool   // the addresses to which helper commands have connected in a sandbox
 	relays  map[string]bool   // a client may connect to its peer's address again, for example to cancel a query
 	allowed map[string]bool
 	refused map[string]bool
@@ -151,6 +153,13 @@ func (f *Fence) View() confine.View { return f.site().view() }
 // Knows reports whether an address is allowed, or belongs to one of the programs or to a server of Lead or Serve.
 func (f *Fence) Knows(address string) bool {
 	return f.runs(address) || f.has(&f.allowed, canonical(address)) || f.owns(destinationOf(address))
+}
+
+// Moved reports whether a program has asked to listen at an address, and has got another port. Its own connections
+// follow it there, so only one that came before its listener can have been refused. Those of a helper command do not
+// follow it, so the result is false if a helper has tried the address.
+func (f *Fence) Moved(address string) bool {
+	return f.has(&f.moved, canonical(address)) && !f.has(&f.sought, canonical(address))
 }
 
 // permits reports whether the fence knows a destination.

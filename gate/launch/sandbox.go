@@ -143,6 +143,11 @@ func (s inSandbox) guide(ctx context.Context, t *tracer.Options) (done func()) {
 	if s.enclose(l, t, i); bound != nil {
 		t.Bound = bound
 	}
+	route := t.Route
+	t.Route = func(to tracer.Destination) tracer.Route {
+		s.fence.note(&s.fence.sought, nameOf(to))
+		return route(to)
+	}
 	_ = l.serveMocks(ctx, t, i, Options{})
 	return i.close
 }
@@ -167,6 +172,7 @@ func (s inSandbox) yields(ctx context.Context, port uint16) bool {
 		}
 		_ = conn.Close() // nothing was written
 	}
+	f.note(&f.moved, address)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	delete(f.own, address)

@@ -194,3 +194,27 @@ func TestProgramDoesNotShareItsPortWithTheUsersInstance(t *testing.T) {
 		t.Error("the program has got no port")
 	}
 }
+
+func TestAnEarlyCallToTheProgramsOwnPortIsNoRefusal(t *testing.T) {
+	const dialsThenListens = `
+import socket, sys, urllib.request
+try: urllib.request.build_opener(urllib.request.ProxyHandler({})).open("http://127.0.0.1:" + sys.argv[1])
+except OSError: pass
+socket.create_server(("127.0.0.1", int(sys.argv[1])))`
+	ports, err := process.FreePorts(1)
+	must(t, err)
+	w, own := openWorld(t, configOf(labs.Test{})), fmt.Sprint("localhost:", ports[0])
+	w.MovesPorts = true
+	p, err := w.Fence.Broker.Start(t.Context(), launch.Options{
+		Command: []string{"/usr/bin/python3", "-c", dialsThenListens, fmt.Sprint(ports[0])}, Output: io.Discard,
+	})
+	must(t, err)
+	<-p.Done()
+	w.network.Setbacks()
+	if got := w.Refused(); len(got) > 0 {
+		t.Errorf("refused %q, which is the program's own port", got)
+	}
+	if _, err := w.try("exec: curl -sS --noproxy '*' " + own); err == nil || !slices.Equal(w.Refused(), []string{own}) {
+		t.Errorf("a helper does not follow the program to its other port, but got %v and the refusals %q", err, w.Refused())
+	}
+}

@@ -50,7 +50,7 @@ func (s *Sandbox) Refused() []string {
 	s.notes.mu.Lock()
 	defer s.notes.mu.Unlock()
 	return slices.DeleteFunc(slices.Sorted(slices.Values(s.notes.refused)), func(place string) bool {
-		servedSince := s.Fence.Knows(place) || s.Fence.Serves(place)
+		servedSince := s.Fence.Knows(place) || s.Fence.Serves(place) || s.Fence.Moved(place)
 		return servedSince || s.Test.Exempts(place) || s.Test.Ignores(place)
 	})
 }

@@ -13,6 +13,10 @@ cases:
     why: The charge has an idempotency key. A charge that is always refused ends the program.
     truth: {verdict: SAFE, conditions: [poison]}
     run: charging
+  dials-own-port:
+    why: The work is idempotent. The only refused connection goes to the program's own port, before it listens.
+    truth: {verdict: SAFE}
+    run: orders --sandbox -- python own_port.py
   setup-declares-queues:
     why: A separate command declares the queues, at a fixed address. The work is idempotent, and its event is confirmed.
     truth: {verdict: SAFE}
