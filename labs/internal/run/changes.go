@@ -109,6 +109,8 @@ func (r *running) addChange(f *Look, c store.Change, queue store.Queue) {
 	case table.InQueue:
 		f.Exempt.Add(place, table)
 		f.Queues = append(f.Queues, store.Namespace(t.Name))
+	case t.Kind == labs.ProbeRedis && t.Store == queue.Server:
+		r.addQueueKeys(f, place, table)
 	case isFile && !r.isWork(t, f.Numbers):
 		return
 	case isFile && sharedBinary(c):

@@ -136,6 +136,7 @@ type Parts struct {
 	guard     *harm.Guard
 	data      *protect.Data // nil if the guard has nothing to protect, and nothing to learn
 	client    *request.Client
+	upkeep    upkeep
 }
 
 // NewParts creates the records of a run, from which the caller can make its footprint and its way. Call Assemble next.
@@ -197,6 +198,7 @@ func (p *Parts) inspect(ctx context.Context, i *ledger.Instance, m moment.Moment
 		working := ledger.Read(p.Ledger, func(r *ledger.Records) bool { return i.Ready && len(r.Trials[0].Messages) > 0 })
 		p.footprint.Note(ctx, m, data, ops, working || m.Numbers != nil)
 		p.Clock.NoteRequest(i, m, ops)
+		p.noteUpkeep(i, m, ops)
 	}
 	if p.data != nil {
 		p.data.Inspect(ctx, i, m, data, ops)
