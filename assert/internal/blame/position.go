@@ -4,6 +4,7 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/fault"
 )
 
 // This file finds the place of a fault in the path.
@@ -53,7 +54,8 @@ func (q *inquiry) resembles(m, struck moment.Moment) bool {
 	if part := q.trial.Fault.Part; part != 0 && m.Part != part-1 {
 		return false
 	}
-	return units.Kind(m) == units.Kind(struck) && m.Within == struck.Within
+	sharesTransaction := q.kind == fault.Deadlock && q.trial.Fault.Messages > 1 // whose earlier changes the path lacks
+	return units.Kind(m) == units.Kind(struck) && (m.Within == struck.Within || sharesTransaction)
 }
 
 // planned follows the path as the fault has followed its message.

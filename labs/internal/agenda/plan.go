@@ -62,6 +62,9 @@ func (a *Agenda) independent(mended []plan.Fault) (all planned) {
 	all.add(plan.Limit(a.Setup.Choice, plan.AfterOutages(p)))
 	all.add(plan.Errors(p, c))
 	all.add(plan.Deadlocks(p, c))
+	if _, shared := a.Way.(SharedWay); !shared { // a test in place gets no new faults
+		all.add(plan.InBatches(p, c))
+	}
 	all.add(plan.Resends(p, a.Setup, labs.HasPlaceholder(a.Scenario.Message)), 0)
 	all.add(slices.Concat(plan.Reorderings(p, c), plan.Later(p, a.Setup)), 0)
 	all.add(plan.Instances(p, c, mended))
