@@ -150,6 +150,8 @@ var (
 		outcome: evidence.Lost,
 		reason:  "rejected without requeue although its work was not done",
 		advice:  "requeue unfinished messages, or give the queue a dead-letter exchange that leads to a queue",
+
+		mayBeKept: true,
 	}
 	misrouted = &cause{
 		word:    "misrouted",
@@ -430,12 +432,16 @@ var (
 		outcome: evidence.Lost,
 		reason:  "moved to %s, and never run again",
 		advice:  "let the queue retry a job whose worker has died or stopped",
+
+		mayBeKept: true,
 	}
 	givenUp = &cause{
 		word:    "given-up",
 		outcome: evidence.Lost,
 		reason:  "%s, and saw no failed set take it",
 		advice:  "let the queue retry a failed job, or keep the job in a failed set or a dead-letter queue",
+
+		mayBeKept: true,
 	}
 	leased = waiting.with("lost or still leased: %s", "")
 	// unfetched needs a clock that has outlasted every lease, because a leased job may block the next.

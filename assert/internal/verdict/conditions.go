@@ -58,7 +58,7 @@ func (v *view) tolerates(fault string, o evidence.Outcome) string {
 func (v *view) conditionOf(t *history.Trial, c *cause) string {
 	kind, choice := t.FaultKind(), &v.Setup.Choice
 	switch {
-	case v.Setup.Replay, !provoked(t), t.Unexcused != "":
+	case v.Setup.Replay, !provoked(t), t.Unexcused != "", v.losesGoodMessage(kind, c):
 		return ""
 	case !choice.Counts(kind, &v.Profile):
 		return v.conditionOfKind(t, c)
@@ -70,6 +70,14 @@ func (v *view) conditionOf(t *history.Trial, c *cause) string {
 		return "the queue keeps a failed job in a failed set or a dead-letter queue"
 	}
 	return ""
+}
+
+// losesGoodMessage reports whether a bad message has taken another with it. A user can decide to live with the bad
+// message's own fate, but no good message may depend on its neighbours. A test in place keeps that a condition.
+func (v *view) losesGoodMessage(kind *fault.Kind, c *cause) bool {
+	hasBadMessage := kind.Hazard == fault.Poison || kind.Hazard == fault.Malformed
+	isGone := c.outcome == evidence.Lost && !c.mayBeKept
+	return v.compared && hasBadMessage && isGone
 }
 
 // provoked reports whether the fault can have caused the result of a trial. It has not caused a stall before the strike.

@@ -16,6 +16,8 @@ type cause struct {
 	unprobed string // replaces a reason that speaks of the probe, if mqlab has compared the stores instead
 	advice   string
 	remedy   remedyKind // how the advice is fitted to the program
+	// mayBeKept is set for a lost message that waits among the failed ones, or that a setting of the broker would lead there.
+	mayBeKept bool
 }
 
 // saying returns the cause with another reason.
@@ -36,6 +38,13 @@ func (c *cause) with(reason, advice string) *cause {
 func (c *cause) fitted(remedy remedyKind) *cause {
 	variant := *c
 	variant.remedy = remedy
+	return &variant
+}
+
+// kept returns the cause for a message that may be kept.
+func (c *cause) kept() *cause {
+	variant := *c
+	variant.mayBeKept = true
 	return &variant
 }
 

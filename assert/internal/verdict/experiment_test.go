@@ -63,3 +63,24 @@ func TestARepeatedCallToAMockIsBlamedOnItsKey(t *testing.T) {
 		t.Errorf("the finding is %+v", f)
 	}
 }
+
+func TestAGoodMessageThatIsLostWithABadOneCounts(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		kind   *fault.Kind
+		change func(*history.Message)
+		counts bool
+	}{
+		"poison":    {fault.AlwaysFail, func(*history.Message) {}, true},
+		"truncated": {fault.Truncate, func(*history.Message) {}, true},
+		"set aside": {fault.AlwaysFail, func(m *history.Message) { m.Place.Name = "dead" }, false},
+		"rejected":  {fault.AlwaysFail, func(m *history.Message) { m.Ending = history.Rejected }, false},
+	} {
+		h := experiments()
+		h.Trials[1].Kind, h.Trials[1].Experiment.Shown[0]["1"] = c.kind.ID, 0
+		c.change(&h.Messages[1])
+		if f := Findings(h)[1]; f.Outcome != evidence.Lost || f.Fails() != c.counts {
+			t.Errorf("%s: the finding is %+v", name, f)
+		}
+	}
+}

@@ -127,7 +127,7 @@ func (v *view) whyIncomplete(m *history.Message) *diagnosis {
 func whyParked(kind *fault.Kind, place string) *diagnosis {
 	switch {
 	case kind == fault.AlwaysFail:
-		return lostWithPoison.detailed("set aside in " + place)
+		return lostWithPoison.kept().detailed("set aside in " + place)
 	case kind.Error != "":
 		return deadAfterError.detailed(place)
 	}
