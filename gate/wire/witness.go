@@ -43,3 +43,23 @@ func Remark(w Watcher, text string) {
 		r.Remark(text)
 	}
 }
+
+// auditor is a Watcher that follows the program's transactions. Any comparable value can stand for a transaction.
+type auditor interface {
+	Staged(transaction any, sent []Publication)
+	Concluded(transaction any)
+}
+
+// Staged tells a watcher that has such a method about messages that wait for the commit of their transaction.
+func Staged(w Watcher, transaction any, sent []Publication) {
+	if a, ok := w.(auditor); ok {
+		a.Staged(transaction, sent)
+	}
+}
+
+// Concluded tells the same watcher that the program has asked for a commit or a rollback.
+func Concluded(w Watcher, transaction any) {
+	if a, ok := w.(auditor); ok {
+		a.Concluded(transaction)
+	}
+}

@@ -14,6 +14,8 @@ type Answer struct {
 	Unchanged bool
 	// Error is the text with which the server has refused the latest request, once the data completes its answer.
 	Error string
+	// Staged names an SQL statement for which the server reports changed rows, and that waits for its commit.
+	Staged string
 }
 
 // listener is a decoder that also follows the server.
@@ -28,6 +30,7 @@ type listener interface {
 type round struct {
 	changes, commits int  // operations
 	empty            int  // changes for which the server has reported no row
+	filled           bool // the server has reported changed rows
 	doubt            bool // data may have changed, whatever the counts say
 	status           *status
 	answers          int    // each may stand or fall by itself
@@ -74,7 +77,7 @@ func (c *Connection) Read(data []byte) (a Answer) {
 		c.loseStep()
 	}
 	if a.Plain, c.round.plain = c.round.plain, nil; !c.outOfStep && l.idle() && !c.Incomplete() {
-		a.Error = c.round.refusal()
+		a.Error, a.Staged = c.round.refusal(), c.transaction.stage(&c.round)
 		a.Unchanged = c.settle()
 	}
 	return a
@@ -108,7 +111,7 @@ func (c *Connection) listen(l listener, data []byte) bool {
 
 // loseStep notes that answers can no longer be matched with their requests.
 func (c *Connection) loseStep() {
-	c.outOfStep, c.unread, c.transaction.manual = true, nil, false
+	c.outOfStep, c.unread, c.transaction.manual, c.transaction.staged = true, nil, false, false
 	if w, resumes := c.decoder.(*web); resumes {
 		*w = web{}
 	}

@@ -105,3 +105,34 @@ func TestErrorsOfServers(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyChangedRowsWaitForACommit(t *testing.T) {
+	type exchange struct{ query, tag string }
+	insert := exchange{"INSERT INTO orders VALUES (1)", "INSERT 0 1"}
+	for name, c := range map[string]struct {
+		steps  []exchange
+		staged bool
+	}{
+		"an insert":           {[]exchange{insert}, true},
+		"a later query":       {[]exchange{insert, {"SELECT * FROM orders", "SELECT 1"}}, true},
+		"no row":              {[]exchange{{"DELETE FROM orders", "DELETE 0"}}, false},
+		"a function":          {[]exchange{{"SELECT price(1)", "SELECT 1"}}, false},
+		"a commit":            {[]exchange{insert, {"COMMIT; BEGIN", "BEGIN"}}, false},
+		"a chained commit":    {[]exchange{insert, {"COMMIT AND CHAIN", "COMMIT"}}, false},
+		"a rollback":          {[]exchange{insert, {"ROLLBACK; BEGIN", "BEGIN"}}, false},
+		"an undone savepoint": {[]exchange{insert, {"ROLLBACK TO SAVEPOINT a", "ROLLBACK"}}, false},
+	} {
+		var conn Connection
+		for _, e := range append([]exchange{{"BEGIN", "BEGIN"}}, c.steps...) {
+			conn.Write(pg(&pgproto3.Query{String: e.query}))
+			done := must((&pgproto3.CommandComplete{CommandTag: []byte(e.tag)}).Encode(nil))
+			a := conn.Read(must((&pgproto3.ReadyForQuery{TxStatus: 'T'}).Encode(done)))
+			if named := TableOf(a.Staged) == "orders"; named != (e == insert) {
+				t.Errorf("%s: %q has staged %q", name, e.query, a.Staged)
+			}
+		}
+		if conn.HasStaged() != c.staged {
+			t.Errorf("%s: HasStaged is %t", name, !c.staged)
+		}
+	}
+}

@@ -36,6 +36,7 @@ var (
 	sqlBegins    = lazy.Regexp(`(?i)^\s*(BEGIN|START\s+TRANSACTION)\b`)
 	sqlCommits   = lazy.Regexp(`(?i)^\s*(COMMIT|END)(\s+(WORK|TRANSACTION))?\s*$`)
 	sqlRollsBack = lazy.Regexp(`(?i)^\s*(ROLLBACK|ABORT)(\s+(WORK|TRANSACTION))?\s*$`)
+	sqlUndoes    = lazy.Regexp(`(?i)^\s*ROLLBACK\b`) // also back to a savepoint
 	// sqlEnds matches the other statements after which a transaction may be over.
 	sqlEnds     = lazy.Regexp(`(?i)^\s*(COMMIT|END|PREPARE\s+TRANSACTION)\b`)
 	sqlUpkeep   = lazy.Regexp(`(?i)^\s*((SET|RESET|USE|SAVEPOINT|RELEASE|ROLLBACK|DEALLOCATE|CLOSE|DISCARD|(UN)?LISTEN)\b|SELECT\s+1\s*$)`)

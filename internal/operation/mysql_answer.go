@@ -46,7 +46,11 @@ func (m *mysql) first(body []byte, r *round) error {
 		return m.prepared(request.text, body)
 	case body[0] == mysqlOK && len(body) > 1:
 		r.status = mysqlStatus(afterInteger(afterInteger(body[1:]))) // the affected rows and the last ID
-		if body[1] == 0 && namesTable().MatchString(brief(request.text)) && !matchedRows().Match(body) {
+		switch {
+		case !namesTable().MatchString(brief(request.text)):
+		case body[1] != 0:
+			r.filled = true
+		case !matchedRows().Match(body):
 			r.empty++
 		}
 	}

@@ -33,6 +33,12 @@ func brief(statement string) string {
 	return sqlWords().FindString(text)
 }
 
+// TableOf returns the table in the name of an SQL statement that changes it.
+func TableOf(name string) string {
+	verbAndTable, _, _ := strings.Cut(strings.ToLower(name), " set ")
+	return name[strings.LastIndexByte(verbAndTable, ' ')+1 : len(verbAndTable)]
+}
+
 // Main returns the operation that gives a write its name: a commit, or else the first change to a table, or
 // else the first operation of the most weight. ops must not be empty.
 func Main(ops []Operation) Operation {

@@ -100,6 +100,9 @@ func (c *Connection) Write(data []byte) []Operation {
 // InTransaction reports whether a transaction is open.
 func (c *Connection) InTransaction() bool { return c.transaction.open }
 
+// HasStaged reports whether a statement of Answer.Staged still waits for its commit.
+func (c *Connection) HasStaged() bool { return c.transaction.staged }
+
 // Incomplete reports whether the latest write has ended in the middle of a message.
 func (c *Connection) Incomplete() bool { return len(c.pending) > 0 }
 

@@ -113,6 +113,8 @@ func (p *postgres) answer(data []byte, r *round) (size int, err error) {
 		switch err = m.Decode(body); string(m.CommandTag) {
 		case "INSERT 0 0", "UPDATE 0", "DELETE 0", "MERGE 0":
 			r.empty++
+		default:
+			r.filled = r.filled || namesTable().Match(m.CommandTag)
 		}
 	case 'E':
 		var m pgproto3.ErrorResponse

@@ -12,6 +12,8 @@ type transaction struct {
 	changes int  // without those that have changed no row
 	// The names of the last change, and of the last change that names its table.
 	changed, named string
+	unanswered     string // the name of the first change to a table since the server's last answer
+	staged         bool   // the server has reported changed rows that nothing has committed or undone
 }
 
 // classify completes an operation with its effect and its name.
@@ -60,6 +62,9 @@ func (t *transaction) statement(o *Operation, code string) {
 		t.end()
 	case sqlUpkeep().MatchString(code) && !o.Calls():
 		o.Effect = Upkeep
+		if sqlUndoes().MatchString(code) {
+			t.unanswered, t.staged = "", false
+		}
 	case sqlQueries().MatchString(code) && !sqlMayWrite().MatchString(code) && !o.Calls():
 	default:
 		t.change(o, code)
@@ -77,8 +82,29 @@ func (t *transaction) change(o *Operation, code string) {
 	mayEnd := o.Text == "" || sqlEnds().MatchString(code) || o.Protocol == MySQL && !mysqlKeepsOpen().MatchString(code)
 	t.open, t.changes = (t.open || t.manual) && !mayEnd, t.changes+1
 	if o.Effect, o.InTransaction, t.changed = Change, t.open, o.Name; namesTable().MatchString(o.Name) {
-		t.named = o.Name
+		t.named, t.unanswered = o.Name, cmp.Or(t.unanswered, o.Name)
 	}
+	if mayEnd {
+		t.staged = false
+	}
+}
+
+// stage takes a finished round, and returns the statement whose changed rows now wait for a commit, or "".
+func (t *transaction) stage(r *round) (name string) {
+	name, t.unanswered = t.unanswered, ""
+	if r.status == nil {
+		return ""
+	}
+	if !r.status.inTransaction {
+		t.staged = false
+		return ""
+	}
+	stands := r.filled && r.failure == "" && r.commits == 0
+	if !stands || name == "" {
+		return ""
+	}
+	t.staged = true
+	return name
 }
 
 // command classifies a command of MongoDB, which says by itself whether it is part of a transaction.

@@ -43,6 +43,14 @@ type Message struct {
 	Halfway bool `json:"halfway,omitempty"`
 	// Awaits says why the program may still take the message up, at a time to which mqlab could not skip.
 	Awaits string `json:"awaits,omitempty"`
+	// Uncommitted is set if the runs without a fault have left a step for the message in an open transaction.
+	Uncommitted Uncommitted `json:"uncommitted,omitzero"`
+}
+
+// Uncommitted is a change or a publish that the program has neither committed nor rolled back.
+type Uncommitted struct {
+	Step  string `json:"step"`  // such as "INSERT INTO payments"
+	Place string `json:"place"` // a table, the file of a SQLite database, or the events to a destination
 }
 
 // Call is the caller's view of a message that is a request.

@@ -56,7 +56,7 @@ func (q *inquiry) outsideThePath() bool {
 	return q.causeIs(
 		"auto-ack", "queue-deleted", "dropped", "delivery-limit", "unsubscribed", "starts-at-latest", "passed-over",
 		"offset-too-high", "offset-too-low", "mixed-filters", "child-stopped", "never-returned", "parked", "not-consuming",
-		"overflowed",
+		"overflowed", "never-committed",
 	)
 }
 
@@ -70,6 +70,8 @@ func (q *inquiry) impliedStep() *evidence.BlamedStep {
 		if q.victim.Work.Concluded {
 			return statement(q.choreBeforeWork(), evidence.RoleDone)
 		}
+	case "never-committed":
+		return statement(q.uncommitted(), evidence.RoleSent)
 	case "transient-event":
 		return step(q.publish(), evidence.RoleDone)
 	case "loop-ended", "lost-with-poison":
@@ -78,6 +80,18 @@ func (q *inquiry) impliedStep() *evidence.BlamedStep {
 		}
 	}
 	return nil
+}
+
+// uncommitted returns the position of the last change that can be the victim's uncommitted step, or none. A publish
+// has no position before its commit.
+func (q *inquiry) uncommitted() int {
+	open := q.victim.Uncommitted
+	for i, m := range slices.Backward(q.One) {
+		if m.Operation == open.Step && m.InTransaction || m.Provisional && m.Database() == open.Place {
+			return i
+		}
+	}
+	return none
 }
 
 // stalledAtAck reports whether the program has stalled after the broker refused its ack or its commit.

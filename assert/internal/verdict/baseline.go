@@ -23,7 +23,7 @@ func (v *view) doubt() string {
 	if s := v.Trials[0].Stall; s != nil && !s.LastLook {
 		return v.doubtStall(s)
 	}
-	if v.mixesFilters() && v.finding(0).Cause == mixedFilters.word {
+	if cause := v.finding(0).Cause; cause == mixedFilters.word || cause == neverCommitted.word { // no option explains these
 		return ""
 	}
 	needsEvents := v.Setup.CountsEvents() || v.Setup.Choice.Dry

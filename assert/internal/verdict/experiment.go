@@ -21,6 +21,13 @@ var (
 	}
 	eventAdded  = &cause{word: eventChanged.word, outcome: evidence.Duplicated, reason: "%s", advice: eventChanged.advice}
 	bookkeeping = &cause{word: "bookkeeping", outcome: evidence.Duplicated, reason: "%s"}
+
+	neverCommitted = &cause{
+		word:    "never-committed",
+		outcome: evidence.Lost,
+		reason:  "reported as done, but its step %s was neither committed nor rolled back when the program had come to rest",
+		advice:  "commit that transaction before the message counts as done; a step after the last commit begins a new transaction",
+	}
 )
 
 // at returns the view of a trial's own world. In a test in place, all trials share one.

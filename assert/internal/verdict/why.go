@@ -75,6 +75,8 @@ func whyReordered(m *history.Message) *cause {
 // whyHarmed is whyNotOnce for a message that no other fault and no stall has touched.
 func (v *view) whyHarmed(m *history.Message) *diagnosis {
 	switch {
+	case m.Uncommitted.Step != "":
+		return neverCommitted.quoting(m.Uncommitted.Step)
 	case m.Overshot:
 		return offsetTooHigh.plain()
 	case v.overTheLimit(m):

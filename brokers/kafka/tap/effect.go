@@ -29,7 +29,7 @@ type batch struct {
 type effect struct {
 	commits []wire.Position
 	parts   []part
-	staged  []batch   // that the request adds to their transaction
+	staged  []part    // that the request adds to their transaction
 	ends    *producer // whose transaction is over
 }
 
@@ -45,6 +45,16 @@ func (e *effect) sent() (all []wire.Publication) {
 		all = append(all, x.sent...)
 	}
 	return all
+}
+
+// tellTransactions tells a watcher what a request adds to a transaction, and which transaction it ends.
+func (e *effect) tellTransactions(w wire.Watcher) {
+	for _, x := range e.staged {
+		wire.Staged(w, x.producer, x.sent)
+	}
+	if e.ends != nil {
+		wire.Concluded(w, *e.ends)
+	}
 }
 
 // effectOf returns the effect that a request has at once. The parts of a transaction are kept
@@ -106,8 +116,8 @@ func (p *program) produce(e *effect, to wire.Partition, raw []byte, unconfirmed 
 		e.parts = append(e.parts, part{batch: batch{to: to}, sent: sent})
 	case p.batches[id]:
 	case got.Records[0].Attrs.IsTransactional():
-		open := p.transactions[id.producer]
-		open.parts, e.staged = append(open.parts, part{batch: id, sent: sent}), append(e.staged, id)
+		open, x := p.transactions[id.producer], part{batch: id, sent: sent}
+		open.parts, e.staged = append(open.parts, x), append(e.staged, x)
 		p.transactions[id.producer], p.batches[id] = open, true
 	default:
 		e.parts = append(e.parts, part{batch: id, idempotent: true, sent: sent})

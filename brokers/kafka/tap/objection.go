@@ -104,7 +104,8 @@ func (p *program) retract(e effect, topic kmsg.ProduceResponseTopic, number int3
 			delete(p.batches, x.batch)
 		}
 	}
-	for _, id := range e.staged {
+	for _, staged := range e.staged {
+		id := staged.batch
 		if open, ok := p.transactions[id.producer]; ok && id.to == to {
 			open.parts = slices.DeleteFunc(slices.Clone(open.parts), func(x part) bool { return x.batch == id })
 			p.transactions[id.producer] = open

@@ -101,6 +101,7 @@ func (t *tap) Uninvolved() bool { return !t.consumes.Load() }
 // forward sends a request to the broker when the watcher allows it.
 func (t *tap) forward(ctx context.Context, r kmsg.Request, raw []byte, to io.Writer) error {
 	e := t.effectOf(r)
+	e.tellTransactions(t.watch)
 	acked, q := t.offsets.Of(ctx).Below(e.commits...), question{Request: r, effect: e}
 	pass := func() error {
 		t.await(q, raw)

@@ -46,7 +46,9 @@ func (t *tap) publish(ctx context.Context, c *channel, m *amqp.Command, frames [
 	}
 	t.watchRoute(c, m, frames)
 	t.mu.Unlock()
-	if !inTx {
+	if inTx {
+		wire.Staged(t.watch, c, sent)
+	} else {
 		fault := wait(to, func() error { return t.watch.Published(ctx, sent) })
 		switch {
 		case errors.Is(fault, wire.ErrRefuse):
@@ -81,6 +83,7 @@ func (t *tap) watchRoute(c *channel, m *amqp.Command, frames []byte) {
 func (t *tap) commit(c *channel, to io.Writer) action {
 	acked, sent := ofEntries(c.acked), c.later
 	c.later, c.acked = nil, nil
+	wire.Concluded(t.watch, c)
 	return func(ctx context.Context, pass func() error) error {
 		err := wire.Forward(ctx, t.watch, acked, sent, pass)
 		if errors.Is(err, wire.ErrRefuse) {

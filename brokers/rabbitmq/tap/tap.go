@@ -265,6 +265,7 @@ func (t *tap) note(c *channel, m *amqp.Command, n uint16) {
 		}
 	case amqp.TxRollback:
 		c.rollBack()
+		wire.Concluded(t.watch, c)
 	case amqp.QueueDeclare, amqp.ExchangeDeclare, amqp.QueueBind:
 		t.declares(c, m)
 	case amqp.BasicQos:

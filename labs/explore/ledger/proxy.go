@@ -193,6 +193,19 @@ func (w Watcher) NotTaken(sent []wire.Publication, why string) {
 	})
 }
 
+// Staged notes publications that wait for a commit; see wire.Staged.
+func (w Watcher) Staged(transaction any, sent []wire.Publication) {
+	for _, p := range slices.DeleteFunc(slices.Clone(sent), w.ignores) {
+		numbers := w.mentioned(wire.Unzipped(p.Body), p.Labels)
+		w.with(func(r recorder) { r.StagedPublish(transaction, p.To, numbers) })
+	}
+}
+
+// Concluded notes a commit or a rollback; see wire.Concluded.
+func (w Watcher) Concluded(transaction any) {
+	w.with(func(r recorder) { r.Concluded(transaction) })
+}
+
 // Complained keeps the broker's objection; see wire.Witness.
 func (w Watcher) Complained(why string) {
 	w.ledger.With(func(r *Records) {
@@ -220,12 +233,17 @@ func (w Watcher) publishes(sent []wire.Publication) (events []wire.Publication, 
 	for _, p := range sent {
 		body := wire.Unzipped(p.Body)
 		numbers := ask(w, func(r recorder) []string { return r.Publishing(body, p.Labels) })
-		if exchange, _, _ := strings.Cut(p.To, "/"); w.ledger.Ignores(p.To) || w.ledger.Ignores(exchange) {
+		if w.ignores(p) {
 			continue
 		}
 		events, all = append(events, p), append(all, moment.Moment{Verb: moment.Publish, Target: p.To, Numbers: numbers})
 	}
 	return events, all
+}
+
+func (w Watcher) ignores(p wire.Publication) bool {
+	exchange, _, _ := strings.Cut(p.To, "/")
+	return w.ledger.Ignores(p.To) || w.ledger.Ignores(exchange)
 }
 
 // AutoAcking is called before the program reads a queue with auto-ack. At the first delivery it would be too late,

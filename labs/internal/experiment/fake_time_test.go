@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -290,4 +291,33 @@ func TestDamageThatATimerRepairsIsNoDefect(t *testing.T) {
 			t.Errorf("the failures of %d faults are %v", len(h.Struck()), failures(h))
 		}
 	})
+}
+
+// announcing returns a handler that publishes in a transaction before its ack, and leaves the rest to conclude.
+func announcing(conclude func(*runtest.Process)) func(*runtest.Process, string) {
+	return func(p *runtest.Process, id string) {
+		p.Store("done", id)
+		wire.Staged(p.Options.Watcher, p, []wire.Publication{{To: "events", Body: []byte(id)}})
+		conclude(p)
+		p.Ack()
+	}
+}
+
+func TestAPublishThatIsNeverCommittedIsLost(t *testing.T) {
+	for name, c := range map[string]struct {
+		conclude func(*runtest.Process)
+		cause    string
+	}{
+		"left open": {func(*runtest.Process) {}, "never-committed"},
+		"concluded": {func(p *runtest.Process) { wire.Concluded(p.Options.Watcher, p) }, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withProgram(t, announcing(c.conclude), func(t *testing.T, f *fakeTest) {
+				h := f.history(t)
+				if got := failures(h); got["baseline run"] != c.cause || h.State.Gaps != nil {
+					t.Errorf("the failures are %v, and the gaps %v", got, h.State.Gaps)
+				}
+			})
+		})
+	}
 }

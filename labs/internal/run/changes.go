@@ -38,6 +38,7 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 	var queue store.Queue
 	r.Ledger.With(func(records *ledger.Records) {
 		addTraffic(&f.Changes, records)
+		f.Uncommitted = records.Uncommitted(r.Scenario.Test.Exempts)
 		queue = store.Queue{Server: r.Profile.Jobs.Server, Fetch: records.Queue.Request}
 	})
 	for _, c := range d.Changes {

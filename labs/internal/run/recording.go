@@ -40,6 +40,8 @@ type Look struct {
 	compare.Changes
 	Gaps   []history.Gap // the places that could not be listed
 	Queues []string      // name the records of a job queue
+
+	Uncommitted map[string]history.Uncommitted `json:",omitempty"` // see ledger.Records
 }
 
 // EarlyLook is what the stores hold after a fault, before the follow-up message. The program may still have late work.

@@ -40,6 +40,9 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 	if err := j.requireNewSample(reference); err != nil {
 		return "", err
 	}
+	if j.baseline = j.neverCommitted(runs); j.baseline.Messages != nil && j.outcomeOfBaseline() == evidence.Lost {
+		return evidence.Lost, nil
+	}
 	if err := requireWork(j.history); err != nil { // no fault may run without work to compare
 		j.baseline = j.dropped(runs)
 		if j.baseline.Messages == nil || j.outcomeOfBaseline() != evidence.Lost {
@@ -48,7 +51,8 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 		state.Gaps = nil
 		return evidence.Lost, nil
 	}
-	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.unfollowed(), j.failing(batch, runs), j.usual.RepeatedCalls()))
+	open := openTransactions(batch, runs.watched, runs.varied)
+	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.unfollowed(), j.failing(batch, runs), j.usual.RepeatedCalls(), open))
 	state.Gaps = withSteps(state.Gaps, j.usual.UnseenSteps(j.history.Profile.One))
 	if j.baseline, err = j.compare(batch, reference); err != nil {
 		return "", err

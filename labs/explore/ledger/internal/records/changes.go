@@ -19,7 +19,9 @@ import (
 
 // Describe decodes a change, and finds the messages that it mentions.
 func (r Recorder) Describe(m moment.Moment, data []byte) (moment.Moment, []operation.Operation) {
-	return r.By.decoder.Describe(m, data)
+	m, ops := r.By.decoder.Describe(m, data)
+	r.followTransaction(m)
+	return m, ops
 }
 
 // Announce notes a change that the program is about to make, and returns it as the line has it.
@@ -113,6 +115,7 @@ func (r Recorder) worked(m moment.Moment, status history.Word) {
 func (r Recorder) Answered(m moment.Moment, data []byte) requests.Answer {
 	a := r.By.decoder.Answer(m, data)
 	a.AddTo(r.By.ID, r.Current.Recovery, r.Current.Line)
+	r.followAnswer(m, a)
 	return a
 }
 

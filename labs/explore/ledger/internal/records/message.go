@@ -100,6 +100,7 @@ func (m *Message) Abandon(end history.Ending) {
 func (r *Records) Forget() {
 	clear(r.messages)
 	clear(r.unnumbered)
+	clear(r.open)
 	r.Matcher.Forget()
 	t := r.Trials[0]
 	t.Messages, t.Fed, t.Unmarked = nil, 0, history.Events{}

@@ -84,6 +84,7 @@ func New(c *Config, matcher *probe.Matcher, lock sync.Locker) *Records {
 		ownBodies: map[[sha256.Size]byte]bool{},
 		delivered: map[[sha256.Size]byte]bool{},
 		greetings: map[string]bool{},
+		open:      map[any]staged{},
 		mode:      modeOf(c.Source),
 		lock:      lock,
 		config:    c,
@@ -125,6 +126,7 @@ type Records struct {
 	ownBodies map[[sha256.Size]byte]bool // of the program's publishes that mention no message
 	delivered map[[sha256.Size]byte]bool // the bodies of all deliveries; only with Config.KeepsEvents
 	greetings map[string]bool            // the messages that the program publishes when it starts
+	open      map[any]staged             // by transaction
 
 	unnumbered map[string]string // the number for each body of SentByCommand, or "" if several messages share it
 

@@ -199,6 +199,7 @@ type Answer struct {
 	Numbers   []string      // the messages that it mentions
 	Unchanged bool          // the server reports that no row has changed
 	Error     string        // with which the server has refused the request
+	Staged    string        // see operation.Answer
 	Request   moment.Moment // zero if the server speaks first
 	Early     bool          // the request is older than the test's first message
 }
@@ -212,8 +213,14 @@ func (d *Decoder) Answer(m moment.Moment, data []byte) Answer {
 	if numbers != nil {
 		asked.about = Union(asked.about, numbers)
 	}
-	return Answer{Data: data, Numbers: numbers, Unchanged: decoded.Unchanged, Error: decoded.Error, Request: asked.Moment, Early: asked.sent == 0}
+	return Answer{
+		Data: data, Numbers: numbers, Unchanged: decoded.Unchanged, Error: decoded.Error, Staged: decoded.Staged,
+		Request: asked.Moment, Early: asked.sent == 0,
+	}
 }
+
+// HasStaged reports whether changed rows wait for a commit on a moment's connection.
+func (d *Decoder) HasStaged(m moment.Moment) bool { return d.namer.Connection(m).HasStaged() }
 
 // AddTo adds what the answer shows to the instance's request, in the first of some lines that has that request.
 func (a Answer) AddTo(instance int, lines ...moment.Line) {
