@@ -23,6 +23,7 @@ jobs:
           - accounts
           - large
           - masks
+          - batches
           - arrival
           - blind
           - speed

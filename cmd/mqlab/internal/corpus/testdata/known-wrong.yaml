@@ -20,6 +20,21 @@ rare-work-of-slow-handler:
   sandbox:
     line: none
     why: The run that finds the lines does not reach rare work.
+uncommitted-publish:
+  line: none
+  why: A publish in a transaction becomes a step only at its commit.
+uncommitted-notice:
+  line: none
+  why: A publish in a transaction becomes a step only at its commit.
+uncommitted-in-sqlite:
+  line: none
+  why: A transaction of SQLite gets its line at its commit.
+stale-after-a-batch:
+  line: none
+  why: The run that finds the lines sends single messages, which take another path than a batch.
+own-counter-beside-statistics:
+  line: counting_worker.py:29
+  why: A request to the queue's server that mentions no job is left out of the path.
 capped-list:
   inPlace: true
   says: NOT SAFE

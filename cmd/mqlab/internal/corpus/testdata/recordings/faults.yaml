@@ -22,6 +22,19 @@ created-becomes-updated: [before publish changes, 'six messages, before the firs
 mail-without-lock: [frozen before a mail]
 web-dual-write: [before XADD events, answer lost at XADD events]
 
+# Work that is never committed, and batches.
+deadlock-acks-earlier: [amid six messages]
+error-requeues-the-batch: [deadlock at, always fails]
+heartbeat-beside-statistics: [before LREM]
+poison-acks-earlier: [always fails]
+stale-after-a-batch: ['six messages, before COMMIT']
+stale-after-a-batch-fixed: ['six messages, before COMMIT']
+timer-commits-the-batch: [before the ack, always fails]
+uncommitted-insert: [before the ack]
+uncommitted-insert-fixed: [before the ack, always fails]
+uncommitted-publish: [before the ack]
+uncommitted-publish-fixed: [before the ack]
+
 # Order, and failures that need no fault.
 nack-reorders-key: [error at create]
 refund-overtakes-payment: [error at create, message 2 before message 1]
