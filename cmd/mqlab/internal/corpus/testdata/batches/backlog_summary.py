@@ -1,6 +1,6 @@
 """Stores orders, and computes the day's summary anew. A backlog avoids a long transaction."""
 
-from batch import batches
+from batch_loop import batches
 
 import rabbit
 from shop import BUG, database

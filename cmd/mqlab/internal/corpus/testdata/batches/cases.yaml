@@ -5,7 +5,7 @@ prepare: |
   export PG=postgres://app@127.0.0.1/app
   orders() { rabbitmq --sandbox --queue orders --message "$ORDER" --fail-fast "$@"; }
   on_postgres() { orders --server postgres --setup 'psql -q "$PG" -f schema.sql' "$@"; }
-  notices() { kafka --sandbox --topic orders --group shop --message 'order-{n}' --fail-fast -- python notices.py; }
+  notices() { kafka --sandbox --topic orders --group shop --message 'order-{n}' --fail-fast -- python transacted_topic.py; }
   worker() {
     mqlab test --sandbox --server redis --send 'redis-cli RPUSH orders order-{n}' --fail-fast "$@" -- python counting_worker.py
   }
@@ -29,15 +29,15 @@ cases:
   uncommitted-publish:
     why: Nothing commits the transacted channel, so every event is lost.
     source: https://github.com/spring-projects/spring-amqp/issues/1309
-    truth: {verdict: NOT SAFE, hazard: baseline, cause: never-committed, line: 'announce.py:14'}
-    run: BUG=1 orders -- python announce.py
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: never-committed, line: 'transacted_channel.py:14'}
+    run: BUG=1 orders -- python transacted_channel.py
   uncommitted-publish-fixed:
     why: The channel is committed before the ack.
     truth: {verdict: SAFE}
-    run: orders -- python announce.py
+    run: orders -- python transacted_channel.py
   uncommitted-notice:
     why: The producer flushes its transaction and never commits it, while the consumer commits its offsets.
-    truth: {verdict: NOT SAFE, hazard: baseline, cause: never-committed, line: 'notices.py:20'}
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: never-committed, line: 'transacted_topic.py:20'}
     run: BUG=1 notices
   uncommitted-notice-fixed:
     why: The transaction is committed before the offset.

@@ -3,7 +3,7 @@
 import os
 
 import psycopg
-from batch import batches
+from batch_loop import batches
 
 import rabbit
 from shop import BUG
