@@ -12,6 +12,9 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
 )
 
+// IsSQLite reports whether a file is a SQLite database.
+func IsSQLite(path string) bool { return sqlitecopy.IsSQLite(path) }
+
 // Mirrors keeps a copy of each SQLite database of a file system, so that a further read copies only the changed pages.
 // The zero value is ready to use.
 type Mirrors struct {

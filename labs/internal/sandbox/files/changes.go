@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
 	"github.com/mqlab/mqlab/labs/internal/store"
-	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
 )
 
 // Changes adds the files and the tables of SQLite that differ from a clone. A path in the working folder is relative.
@@ -82,7 +81,7 @@ func differs(before, after string) bool {
 
 func (f *Files) compareWith(ctx context.Context, since *Files, path string, d *store.Difference) error {
 	before, after := since.View(), f.View()
-	if !sqlitecopy.IsSQLite(before.Path(path)) || !sqlitecopy.IsSQLite(after.Path(path)) {
+	if !store.IsSQLite(before.Path(path)) || !store.IsSQLite(after.Path(path)) {
 		return compareWhole(ctx, before, after, path, d)
 	}
 	earlier, err := since.mirrors.Fixed(ctx, path, before.Path(path))

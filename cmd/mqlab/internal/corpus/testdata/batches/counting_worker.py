@@ -18,7 +18,7 @@ finished: deque[str] = deque()
 def beat() -> None:
     while True:
         count = len([finished.pop() for _ in range(len(finished))])
-        db.pipeline().incrby("processed", count).set(identity, time.time(), ex=60).execute()
+        db.pipeline().execute_command("INCRBY", "processed", count).set(identity, time.time(), ex=60).execute()
         time.sleep(5)
 
 

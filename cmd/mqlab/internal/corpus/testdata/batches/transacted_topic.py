@@ -22,4 +22,4 @@ while True:
     if not BUG:
         producer.commit_transaction()
         producer.begin_transaction()
-    consumer.commit(record, asynchronous=False)
+    consumer.commit(message=record, asynchronous=False)
