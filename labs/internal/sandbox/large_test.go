@@ -41,4 +41,14 @@ func TestChangesInALargeTable(t *testing.T) {
 	}
 }
 
+func TestSwappedLargeTables(t *testing.T) {
+	address := original(t, labs.ProbeMySQL)
+	execute(t.Context(), t, address, `CREATE TABLE a (id int PRIMARY KEY, v text); CREATE TABLE b LIKE a;
+		INSERT INTO a SELECT seq, repeat('x', 500) FROM seq_1_to_10000; INSERT INTO b SELECT seq, repeat('x', 500) FROM seq_1_to_10001`)
+	w := openWorld(t, configOf(labs.Test{Probe: address + ": SELECT count(*) FROM a"}))
+	w.save()
+	w.execute(address, "RENAME TABLE a TO c, b TO a, c TO b")
+	w.expectChanges("a -0 +1", "b -1 +0")
+}
+
 const refill = "INSERT INTO big SELECT * FROM b; DROP TABLE b"

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/mqlab/mqlab/labs"
@@ -150,7 +151,8 @@ func (s *sqliteState) leaves(ctx context.Context) (_ []sqlitecopy.Leaf, known bo
 	if err := s.in.tx.QueryRowContext(ctx, query, s.id).Scan(&root, &withoutRowid); err != nil {
 		return nil, false, err
 	}
-	if withoutRowid || slices.Contains(s.Columns, "_rowid_") {
+	hidesRowid := func(column string) bool { return strings.EqualFold(column, "_rowid_") }
+	if withoutRowid || slices.ContainsFunc(s.Columns, hidesRowid) {
 		return nil, false, nil
 	}
 	leaves, err := s.mirror.Changed(new(sqlitecopy.Mirror), root)

@@ -23,15 +23,16 @@ func randomChange(random *rand.Rand) string {
 		fmt.Sprintf("DELETE FROM %s WHERE id BETWEEN %d AND %d", table, id, id+random.IntN(200)),
 		"DELETE FROM " + table,
 		"CREATE TABLE IF NOT EXISTS fresh AS SELECT 1 AS one",
+		"UPDATE odd SET id = id + 1",
 		"VACUUM",
-	}[random.IntN(7)]
+	}[random.IntN(8)]
 }
 
 func TestAddSQLiteFindsWhatAWholeReadFinds(t *testing.T) {
 	t.Parallel()
 	dir, random := t.TempDir(), rand.New(rand.NewPCG(1, 2))
 	saved, live := filepath.Join(dir, "saved.db"), filepath.Join(dir, "live.db")
-	runSQL(t, saved, `CREATE TABLE a (id INTEGER PRIMARY KEY, v); CREATE TABLE b (id UNIQUE, v); CREATE TABLE keyed (id PRIMARY KEY, v) WITHOUT ROWID;
+	runSQL(t, saved, `CREATE TABLE a (id INTEGER PRIMARY KEY, v); CREATE TABLE b (id UNIQUE, v); CREATE TABLE odd (id, _ROWID_); INSERT INTO odd VALUES (1, 'x'); CREATE TABLE keyed (id PRIMARY KEY, v) WITHOUT ROWID;
 		WITH n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < 500) INSERT INTO a SELECT i, printf('%.*c0', iif(i % 50, 40, 9000), 'x') FROM n;
 		INSERT INTO b SELECT * FROM a; INSERT INTO keyed SELECT * FROM a`)
 	var mirrors Mirrors

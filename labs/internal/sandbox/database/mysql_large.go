@@ -10,8 +10,9 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
-// InnoDB writes its pages late, so triggers note the key of each row that comes, changes or goes in a large table. Two kinds
-// of change fire no trigger: TRUNCATE and its like give the table another ID, and a foreign key may cascade.
+// InnoDB writes its pages late, so triggers note the key of each row that comes, changes or goes in a large table. Some
+// changes fire no trigger: a foreign key may cascade, and TRUNCATE, RENAME or an exchange of partitions gives the table's
+// name to another ID.
 
 const (
 	mysqlLarge = `SELECT table_schema, table_name, engine FROM information_schema.tables
@@ -72,7 +73,7 @@ func (w *mysqlWatch) block() string {
 	if w.key == nil {
 		return "''"
 	}
-	return "hex(concat_ws(' ', " + w.keyOf("t") + "))"
+	return "concat_ws(' ', hex(concat(t." + strings.Join(w.key, ")), hex(concat(t.") + ")))"
 }
 
 func (w *mysqlWatch) begin(ctx context.Context, db session) error {
@@ -127,7 +128,7 @@ func (w *mysqlWatch) identify(ctx context.Context, db session) (string, error) {
 		catalog = "innodb_sys_tables"
 	}
 	rows, err := db.rows(ctx, `SELECT
-		(SELECT concat(count(*), ' ', max(table_id)) FROM information_schema.`+catalog+`),
+		(SELECT concat(count(*), ' ', sum(crc32(concat(name, ' ', table_id)))) FROM information_schema.`+catalog+`),
 		(SELECT count(*) FROM information_schema.triggers WHERE trigger_name LIKE ?),
 		(SELECT count(*) FROM `+w.notes()+`_cascades)`, w.name+"%")
 	return fmt.Sprint(rows), err

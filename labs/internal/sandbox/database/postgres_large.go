@@ -54,7 +54,7 @@ func (p postgres) follow(ctx context.Context) (map[table]followed, error) {
 
 // changedPages returns nil if a table has other files than in the snapshot, as after TRUNCATE.
 func (s *Server) changedPages(ctx context.Context, at table, files string) (*store.Suspects, error) {
-	const mostPages = 500 // whose rows are sure to fit into the memory
+	const mostPages = 500 // whose rows stay below the number that is kept in memory
 	heaps, err := query(ctx, s.probe(at.database), postgresHeaps)
 	hasFiles := slices.ContainsFunc(heaps, func(r []string) bool { return r[0] == at.name && r[2] == files })
 	if err != nil || !hasFiles || strings.Contains(files, "-") {
