@@ -98,7 +98,10 @@ func (c *comparison) contrast(want, got *row, column string) (usual, is string) 
 		if len(value) > store.LongestValue && want.masked[column] != got.masked[column] { // the cut must not land on the noise
 			value = maskedToken().ReplaceAllString(r.masked[column], "*")
 		}
-		return c.Hide(column, value)
+		if value = c.Hide(column, value); isBinary([]byte(value)) {
+			return fmt.Sprintf("%d bytes with the checksum %.8s", len(r.Values[column]), digestOf([]byte(r.Values[column])))
+		}
+		return value
 	}
 	return store.Contrast(shown(want), shown(got))
 }

@@ -63,7 +63,7 @@ func wholeMask(samples []sample) (m mask, needed bool) {
 	if binary {
 		shared = nil
 	}
-	return mask{kind: anID, lengths: []int{len(first)}, fixed: shared}, (binary || len(shapes) > 1) && neverRepeat(samples)
+	return mask{kind: anID, lengths: []int{len(first)}, fixed: shared, random: true}, (binary || len(shapes) > 1) && neverRepeat(samples)
 }
 
 func wordsOf(value string) (words []string) {
@@ -110,4 +110,24 @@ func (m masker) coversWhole(r *row, column string) bool {
 func (m masker) isPlaceholder(r *row, column, text string) bool {
 	isSaved := r.untouched || strings.Contains(r.was[column], text)
 	return isSaved || m.passing[value{firstSlot(r.place, column), text}]
+}
+
+// RandomValue is a value that has passed for a random ID.
+type RandomValue struct{ Place, Digest string }
+
+// RandomValues lists those of a run, each once. One that another run has too is a placeholder.
+func (n Noise) RandomValues(got *Changes) (values []RandomValue) {
+	seen := map[RandomValue]bool{}
+	s := n.stateOf(got, got)
+	for _, p := range got.Tables.ids() {
+		for _, r := range s.rows[p] {
+			for _, id := range r.ids {
+				v := RandomValue{p.with(id.slot.column), digestOf([]byte(id.value))}
+				if n.masks[id.slot].random && !seen[v] {
+					seen[v], values = true, append(values, v)
+				}
+			}
+		}
+	}
+	return values
 }

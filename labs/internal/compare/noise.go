@@ -33,6 +33,7 @@ type mask struct {
 	sequence   int64 // tells the IDs of two sequences apart
 	same, keys []string
 	lengths    []int    // of the tokens that have differed
+	random     bool     // see neverRepeat
 	fixed      []string // the words of a whole value that have not
 }
 
@@ -102,6 +103,7 @@ func (n Noise) Learn(plain, varied *Changes, v Variation) Noise {
 		if isSmall := m.kind == aSession || m.kind == aTransaction; isSmall && m.same != nil { // the column holds other numbers too, and the IDs may be as small
 			m.kind = unstable
 		}
+		m.random = m.kind == anID && m.same == nil && neverRepeat(differing)
 		masks[s] = m
 		if x := differing[0]; m.kind == unstable {
 			n.addGap(s.with(s.column), fmt.Sprintf("it is %s in one run without a fault, and %s in another", n.Hide(s.column, x.plain), n.Hide(s.column, x.varied)))

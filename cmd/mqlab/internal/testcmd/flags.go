@@ -79,7 +79,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	f.bindRoute(s)
 	s.StringArrayVar(&f.probes, "probe", nil, "`PROBE` that lists the processed messages: 'FILE: SELECT key FROM table' (SQLite), 'postgres://USER@HOST/DATABASE: SELECT ...', 'mysql://USER@HOST/DATABASE: SELECT ...', 'redis://HOST: LRANGE KEY 0 -1', 'mongodb://HOST/DATABASE: COLLECTION.find()', 'file: PATH', 'dir: PATH', an http:// URL, 'exec: COMMAND', or sent (the messages that the program published); with several probes, each message must be once in each (default: state, which compares all stores)")
 	s.StringArrayVar(&f.invariants, "invariant", nil, "a business rule, as a `PROBE` that must return no row at rest: 'shop.db: SELECT sku FROM stock WHERE available < 0'")
-	s.StringArrayVar(&f.ignore, "ignore", nil, "`TABLE[.COLUMN]` may differ after a fault, as a count of attempts does; also a collection, a key or a file; * matches any text")
+	s.StringArrayVar(&f.ignore, "ignore", nil, "`TABLE[.COLUMN]` may differ after a fault, as a count of attempts does; also a collection, a key, a file, or a step that a note names; * matches any text")
 	s.StringVar(&f.seed, "seed", "", "statement or command to run before each message is sent: 'FILE: INSERT ... {n} ...', the same with a database's URL, or 'exec: COMMAND'")
 	s.StringVar(&f.send, "send", "", "send each message by running `COMMAND`, instead of --message; {n} is replaced by a unique number")
 	s.StringVar(&f.report, "report", "", "also write a report for reviewers to `FILE`: a web page if the name ends in .html, otherwise Markdown")

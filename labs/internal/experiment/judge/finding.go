@@ -20,7 +20,7 @@ func (e *experiment) finding(c comparison) Finding {
 	index := len(h.Trials) - 1
 	f := Finding{Trial: h.Trials[index], Gaps: c.gaps, Output: e.got.Output[index]}
 	if end != nil {
-		f.Gaps = WithGaps(end.Gaps, c.gaps)
+		f.Gaps, f.Random = WithGaps(end.Gaps, c.gaps), e.usual.RandomValues(&end.Changes)
 	}
 	t := &f.Trial
 	t.Span.LooksBefore, t.Span.LooksAfter, t.Breach = 0, 0, cmp.Or(t.Breach, h.Trials[0].Breach)

@@ -70,6 +70,7 @@ type Finding struct {
 	Messages []history.Message       // have their differences
 	Output   map[string]*launch.Tail // of the trial, by step
 	Gaps     []history.Gap           // the places that could not be compared
+	Random   []compare.RandomValue
 }
 
 // NotTried returns the finding of a fault without a recording.
@@ -152,6 +153,7 @@ func (j *Judge) History(faults ...Finding) *history.History {
 			h.State.Gaps = WithGaps(h.State.Gaps, f.Gaps)
 		}
 	}
+	h.State.Gaps = WithGaps(h.State.Gaps, placeholders(faults))
 	return &h
 }
 

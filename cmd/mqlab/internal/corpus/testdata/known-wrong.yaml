@@ -172,6 +172,9 @@ search-bulk:
 receipt-mailed-twice:
   says: PASSED
   why: mqlab sees the two equal mails, but does not know whether they are intended.
+placeholder-after-a-crash:
+  says: PASSED
+  why: mqlab sees that two faults leave the same code, but does not know what it means.
 key-not-rotated:
   says: PASSED
   why: The old key is as random as the new one, so mqlab only names the step that it cannot see.

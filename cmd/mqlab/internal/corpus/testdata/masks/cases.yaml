@@ -96,6 +96,10 @@ cases:
     why: Each account has a code of eight letters, and is created once.
     truth: {verdict: SAFE}
     run: SECRET=letters orders -- python signup.py
+  placeholder-after-a-crash:
+    why: After a crash, the redelivery stores a word that is as long as a code.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'gift_code.py:15'}
+    run: orders -- python gift_code.py
   audit-with-transaction-id:
     why: A single INSERT is the work, and its trigger writes in the same transaction.
     truth: {verdict: SAFE, conditions: [poison]}
