@@ -162,7 +162,7 @@ func TestFiles(t *testing.T) {
 			w.write("shop.db: UPDATE paid SET id = 'new'")
 			w.expect("shop.db: SELECT id FROM paid", "new")
 			w.expect("file: k*", "a more set-up")
-			d := w.expectChanges("kept -0 +1", "new -0 +2", "old -1 +0", "old/b -2 +0", "paid -1 +1")
+			d := w.expectChanges("kept -1 +2", "new -0 +2", "old -1 +0", "old/b -2 +0", "paid -1 +1")
 			if c := d.Changes[4]; c.Before.Rows[0].Values["id"] != "old" || c.After.Rows[0].Values["id"] != "new" {
 				t.Errorf("got the rows %+v", c)
 			}
