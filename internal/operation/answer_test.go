@@ -136,3 +136,12 @@ func TestOnlyChangedRowsWaitForACommit(t *testing.T) {
 		}
 	}
 }
+
+func TestTableOf(t *testing.T) {
+	// In lower case, the last name has more bytes.
+	for name, want := range map[string]string{"UPDATE shop.orders SET state": "shop.orders", "INSERT INTO Ⱥrea": "ⱥrea"} {
+		if got := TableOf(name); got != want {
+			t.Errorf("%s: got %q", name, got)
+		}
+	}
+}

@@ -33,10 +33,10 @@ func brief(statement string) string {
 	return sqlWords().FindString(text)
 }
 
-// TableOf returns the table in the name of an SQL statement that changes it.
+// TableOf returns the table in the name of an SQL statement that changes it, in lower case.
 func TableOf(name string) string {
 	verbAndTable, _, _ := strings.Cut(strings.ToLower(name), " set ")
-	return name[strings.LastIndexByte(verbAndTable, ' ')+1 : len(verbAndTable)]
+	return verbAndTable[strings.LastIndexByte(verbAndTable, ' ')+1:]
 }
 
 // Main returns the operation that gives a write its name: a commit, or else the first change to a table, or
