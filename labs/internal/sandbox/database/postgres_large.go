@@ -20,10 +20,10 @@ import (
 // A row of PostgreSQL cannot come, change or go without a change to its page. After a checkpoint, the pages in which a
 // table's files differ from those of the snapshot therefore have all changed rows.
 
-// postgresHeaps lists the name of each table, its bytes, and the files of its partitions. An unlogged partition has the
-// file "-", because a checkpoint leaves it out.
+// postgresHeaps lists the name of each table, and the files of its partitions. An unlogged partition has the file "-",
+// because a checkpoint leaves it out. The query waits for no lock of the program.
 const postgresHeaps = `
-	SELECT CASE WHEN nspname = current_schema() THEN '' ELSE nspname || '.' END || root.relname, sum(pg_table_size(c.oid)),
+	SELECT CASE WHEN nspname = current_schema() THEN '' ELSE nspname || '.' END || root.relname,
 		string_agg(CASE c.relpersistence WHEN 'p' THEN pg_relation_filepath(c.oid) ELSE '-' END, ' ' ORDER BY c.oid)
 	FROM pg_class c JOIN pg_class root ON root.oid = coalesce(pg_partition_root(c.oid), c.oid) JOIN pg_namespace n ON n.oid = root.relnamespace
 	WHERE c.relkind IN ('r', 'm') AND nspname !~ '^(pg_|information_schema$)' GROUP BY 1`
@@ -39,14 +39,12 @@ func (p postgres) follow(ctx context.Context) (map[table]followed, error) {
 	databases, err := query(ctx, p.probe(""), postgresDatabases)
 	large := map[table]followed{}
 	for _, database := range slices.Concat(databases...) {
-		heaps, failure := query(ctx, p.probe(database), postgresHeaps)
+		heaps, failure := query(ctx, p.probe(database), postgresHeaps+" HAVING sum(pg_table_size(c.oid)) >= $1", largeTable)
 		err = cmp.Or(err, failure)
 		for _, r := range heaps {
-			at, files := table{database, r[0]}, r[2]
-			if size, _ := strconv.Atoi(r[1]); size >= largeTable { // the column is an integer
-				suspects := func(ctx context.Context, s *Server) (*store.Suspects, error) { return s.changedPages(ctx, at, files) }
-				large[at] = followed{block: `split_part(t.ctid::text, ',', 1)`, suspects: suspects}
-			}
+			at, files := table{database, r[0]}, r[1]
+			suspects := func(ctx context.Context, s *Server) (*store.Suspects, error) { return s.changedPages(ctx, at, files) }
+			large[at] = followed{block: `split_part(t.ctid::text, ',', 1)`, suspects: suspects}
 		}
 	}
 	return large, err
@@ -56,7 +54,7 @@ func (p postgres) follow(ctx context.Context) (map[table]followed, error) {
 func (s *Server) changedPages(ctx context.Context, at table, files string) (*store.Suspects, error) {
 	const mostPages = 500 // whose rows stay below the number that is kept in memory
 	heaps, err := query(ctx, s.probe(at.database), postgresHeaps)
-	hasFiles := slices.ContainsFunc(heaps, func(r []string) bool { return r[0] == at.name && r[2] == files })
+	hasFiles := slices.ContainsFunc(heaps, func(r []string) bool { return r[0] == at.name && r[1] == files })
 	if err != nil || !hasFiles || strings.Contains(files, "-") {
 		return nil, err
 	}
