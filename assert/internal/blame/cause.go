@@ -87,7 +87,9 @@ func (q *inquiry) impliedStep() *evidence.BlamedStep {
 func (q *inquiry) uncommitted() int {
 	open := q.victim.Uncommitted
 	for i, m := range slices.Backward(q.One) {
-		if m.Operation == open.Step && m.InTransaction || m.Provisional && m.Database() == open.Place {
+		onServer := m.InTransaction && m.Operation == open.Step
+		inSQLite := m.Provisional && m.Database() == open.Place
+		if onServer || inSQLite {
 			return i
 		}
 	}

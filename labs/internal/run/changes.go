@@ -126,8 +126,9 @@ func (r *running) isWork(files store.Table, numbers []string) bool {
 	if moment.IsLog(files.Name) && r.Ledger.Probed(files.Name) {
 		return false
 	}
+	numbers = slices.Clip(numbers)
 	for _, m := range r.recording.Script.Messages() { // also those with only a seed
-		numbers = append(slices.Clip(numbers), m.Number)
+		numbers = append(numbers, m.Number)
 	}
 	return r.watch.wrote(files.Name) || namesAny(files.Rows, numbers)
 }

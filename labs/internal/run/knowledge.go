@@ -57,7 +57,8 @@ func (p *Parts) knowledge() (k Knowledge, err error) {
 	k.Ledger, k.Clock, k.Waits, k.Background = new(p.Ledger.Knowledge()), p.Clock.Facts(), p.Waiter.Known, p.Profiler.Background
 	k.LastLine = ledger.Read(p.Ledger, func(r *ledger.Records) moment.Line { return r.Trials[0].Line })
 	k.RowsLast, k.Sending, k.EventServer = p.Prober.Retention.Lasted, p.Feeder.Took(), p.Prober.EventServer()
-	if k.Tallies = p.known.Tallies; !p.known.Surveyed() { // all runs that are compared must leave out the same
+	k.Tallies = p.known.Tallies
+	if !p.known.Surveyed() { // all runs that are compared must leave out the same
 		k.Tallies = p.upkeep.tallies()
 	}
 	if k.Footprint = p.known.Footprint; k.Footprint == nil {

@@ -40,12 +40,13 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 	if err := j.requireNewSample(reference); err != nil {
 		return "", err
 	}
-	if j.baseline = j.neverCommitted(runs); j.baseline.Messages != nil && j.outcomeOfBaseline() == evidence.Lost {
+	j.baseline = j.neverCommitted(runs)
+	if j.hasLostWithoutFault() {
 		return evidence.Lost, nil
 	}
 	if err := requireWork(j.history); err != nil { // no fault may run without work to compare
 		j.baseline = j.dropped(runs)
-		if j.baseline.Messages == nil || j.outcomeOfBaseline() != evidence.Lost {
+		if !j.hasLostWithoutFault() {
 			return "", err
 		}
 		state.Gaps = nil
@@ -64,6 +65,10 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 func (j *Judge) Baseline() Finding { return j.baseline }
 
 func (j *Judge) outcomeOfBaseline() evidence.Outcome { return j.Findings(j.History())[0].Outcome }
+
+func (j *Judge) hasLostWithoutFault() bool {
+	return j.baseline.Messages != nil && j.outcomeOfBaseline() == evidence.Lost
+}
 
 // State returns what Learn has found out about the stores, even if it has then met an obstacle.
 func (j *Judge) State() (_ history.State, learned bool) {
