@@ -41,6 +41,14 @@ func (v View) Moved(path string) string {
 	return filepath.Join(v.Dir, strings.TrimPrefix(path, v.Origin))
 }
 
+// Original is the reverse of Moved.
+func (v View) Original(path string) string {
+	if v.Origin == "" || !Within(path, v.Dir) {
+		return path
+	}
+	return filepath.Join(v.Origin, strings.TrimPrefix(path, v.Dir))
+}
+
 // Resolve returns the absolute path in the sandbox without symbolic links. The end of the path need not exist. The
 // links in /proc stay, because they differ from process to process.
 func (v View) Resolve(name string) string {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/stacks"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
@@ -103,8 +104,7 @@ func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []histor
 	}
 	l.over.Store(true)
 	l.Supervisor.Terminate(limited, l.Supervisor.Latest())
-	inCopy := connect.RouteOf(ctx).View().Origin != "" // the stacks name the files of a sandbox
-	return Quote(ctx, sourcelines.Unwrap(path, found), sourcelines.Tree{Roots: code, Foreign: inCopy, Hide: l.Ledger.Hide}), whyNone
+	return Quote(ctx, sourcelines.Unwrap(path, found), sourcelines.Tree{Roots: code, Hide: l.Ledger.Hide}), whyNone
 }
 
 func (l *LineFinder) phase() stacks.Phase {
@@ -138,10 +138,22 @@ func (l *LineFinder) sample(ctx context.Context, path moment.Line) (found []hist
 			return found, "the program did not finish a message in the extra run that finds them"
 		}
 		line := read.Locked(l.Ledger, func() moment.Line { return slices.Clone(t.Line) })
+		nameOriginals(line, connect.RouteOf(ctx).View())
 		l.Samples = append(l.Samples, units.Order(units.Attribute(line, l.Profile.Habits)))
 		found, sure = sourcelines.Match(path, l.Samples)
 	}
 	return found, "no write has come from a line of your code in Go, Java, Python, Ruby or Node; if that is the language, name the code with --code"
+}
+
+// nameOriginals gives the stacks the paths of the user's own files. Each world without an overlay has another copy of them.
+func nameOriginals(line moment.Line, view confine.View) {
+	for i := range line {
+		stack := slices.Clone(line[i].Stack)
+		for n := range stack {
+			stack[n].File = view.Original(stack[n].File)
+		}
+		line[i].Stack = stack
+	}
 }
 
 // Quote adds the source code that the working directory has, and drops the frames of generated code.
