@@ -2,15 +2,21 @@
 # Container engine functions, sourced by scripts/test.sh.
 engine_pid= engine_dir=
 
+# unmount_leftovers removes the mounts of the engines of a killed run. They hold IP addresses that new containers get,
+# and a sandbox gets no overlay while the temporary folder has a mount point inside.
+unmount_leftovers() {
+  local stale dir
+  awk -v tmp="${TMPDIR:-/tmp}" '$2 ~ "^" tmp "/mqlab[.-][^/]*/" {print $2}' /proc/mounts | sort -r | while read -r stale; do
+    dir=$(grep -oE '^.*/mqlab[.-][^/]*' <<<"$stale")
+    kill -0 "$(cat "$dir"/*pid 2>/dev/null)" 2>/dev/null || umount "$stale"
+  done
+}
+
 # start_engine DIR starts a private engine with its socket in DIR, unless an engine already runs.
 start_engine() {
   if docker version >/dev/null 2>&1; then return 0; fi
   if [ -n "${DOCKER_HOST:-}" ]; then echo "no engine answers at $DOCKER_HOST" && return 1; fi
   if [ "$(id -u)" != 0 ]; then echo "starting an engine requires root" && return 1; fi
-  # The network namespaces of a killed run stay mounted and hold IP addresses that new containers get.
-  awk '$2 ~ "/mqlab[.][^/]*/engine(.run)?(/|$)" {print $2}' /proc/mounts | sort -r | while read -r stale; do
-    kill -0 "$(cat "${stale%%/engine*}/engine.pid" 2>/dev/null)" 2>/dev/null || umount "$stale"
-  done
   # Images are cached between runs. A concurrent run gets a temporary image store.
   local data=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/engine
   mkdir -p "${data%/*}" && exec {engine_lock}>"$data.lock"

@@ -48,6 +48,7 @@ on_rabbitmq4() (
   scripts/rabbitmq4.sh "$mqlab" run 'rabbitmq/*' --broker native --parallel 4 --runs "$work/runs4" && exit $code
 )
 
+unmount_leftovers
 go build -o "$work" ./cmd/mqlab ./cmd/mqlab/internal/corpus
 full env CGO_ENABLED=1 go build -race -o "$mqlab-race" ./cmd/mqlab
 beside lint timeout 2h nice -n 19 scripts/lint.sh # uses the CPU while the tests wait
