@@ -7,5 +7,6 @@ var Backlog = define(Kind{
 	Help:     "SIGKILL, and a start under the backlog of `meanwhile`",
 	Story:    "mqlab kills the program, and starts it again under a large backlog",
 	Strike:   Kill.Strike,
+	OwnWorld: true,
 	Recovery: Kill.Recovery,
 })

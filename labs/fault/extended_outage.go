@@ -15,5 +15,6 @@ var ExtendedOutage = define(Kind{
 	Relays:   true,
 	Trouble:  Absence,
 	Lasts:    15 * time.Minute,
+	OwnWorld: true,
 	Recovery: LongOutage.Recovery,
 })

@@ -33,6 +33,9 @@ type Kind struct {
 	Relays bool
 	// Doubles is set if a second instance runs beside a living first instance.
 	Doubles bool
+	// OwnWorld is set if the kind must have a world to itself, because it leaves something behind or has no bound on its
+	// messages or its time.
+	OwnWorld bool
 	// Holds is set if the strike holds a write. A part of a transaction then counts as a write too.
 	Holds bool
 	// Truncates is set if a message amid the fault's messages loses the second half of its body.

@@ -12,5 +12,6 @@ var AlwaysFail = define(Kind{
 	Trouble:    Rejection,
 	Lasts:      10 * time.Minute,
 	Survivable: true,
+	OwnWorld:   true,
 	Recovery:   []Step{Platform.Endure, Platform.Restore, Platform.Resume},
 })

@@ -24,5 +24,6 @@ var RestartBroker = define(Kind{
 		return ""
 	},
 	Strike:   func(t Target, _ moment.Moment) { t.Sever() },
+	OwnWorld: true,
 	Recovery: []Step{Platform.RestartBroker, Platform.Resume},
 })

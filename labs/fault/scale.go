@@ -8,5 +8,6 @@ var Scale = define(Kind{
 	Story:      "mqlab starts a second instance and stops the first while messages keep coming",
 	Doubles:    true,
 	Survivable: true,
+	OwnWorld:   true,
 	Recovery:   []Step{Platform.Scale},
 })

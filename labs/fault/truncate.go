@@ -8,5 +8,6 @@ var Truncate = define(Kind{
 	Story:      "mqlab sends a truncated message amid well-formed messages",
 	Truncates:  true,
 	Survivable: true,
+	OwnWorld:   true,
 	Recovery:   []Step{Platform.Endure},
 })

@@ -9,5 +9,6 @@ var Twin = define(Kind{
 	CountsWithAll: true,
 	Doubles:       true,
 	Survivable:    true,
+	OwnWorld:      true,
 	Recovery:      []Step{Platform.Join},
 })

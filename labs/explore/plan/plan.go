@@ -38,6 +38,16 @@ type Fault struct {
 // Wanted reports whether a fault belongs to a test. --only may name a spare fault.
 func (f Fault) Wanted(c history.Choice) bool { return !f.Spare || wantsSpares(c) }
 
+// NeedsFreshWorld reports whether a fault must not follow another in the same world. Further faults are planned from a crash
+// of the search, and a start has more steps when there is more data.
+func (f Fault) NeedsFreshWorld() bool {
+	dependsOnStart := f.Halt.Starting || f.Point > 0
+	return f.NeedsOwnWorld() || dependsOnStart
+}
+
+// NeedsOwnWorld reports whether no other fault may follow a fault either.
+func (f Fault) NeedsOwnWorld() bool { return f.Halt.Kind().OwnWorld || f.NewGroup }
+
 func wantsSpares(c history.Choice) bool { return c.All || len(c.Only) > 0 }
 
 // selected reports whether --only asks for a fault by one of its names. A fault in a recovery is planned from the

@@ -72,12 +72,16 @@ func withProgram(t *testing.T, handle func(*runtest.Process, string), test func(
 		box.Setup.Choice = history.Choice{Parallel: 2, Skip: []fault.Hazard{
 			fault.Errors, fault.Instances, fault.Slow, fault.Resend, fault.Malformed, fault.Poison, fault.Hang, fault.Effects, fault.Broker,
 		}}
-		test(t, &fakeTest{fakeSandbox: box, Test: Test{
-			Sandbox: box, Scenario: box.Scenario, First: 500000001, Findings: assert.Findings,
-			Filter:   func() judge.Filter { return noFilter{} },
-			Withhold: func(string) func() { return nil }, Progress: func(progress.Progress) {},
-		}})
+		test(t, newFakeTest(box))
 	})
+}
+
+func newFakeTest(box *fakeSandbox) *fakeTest {
+	return &fakeTest{fakeSandbox: box, Test: Test{
+		Sandbox: box, Scenario: box.Scenario, First: 500000001, Findings: assert.Findings,
+		Filter:   func() judge.Filter { return noFilter{} },
+		Withhold: func(string) func() { return nil }, Progress: func(progress.Progress) {},
+	}}
 }
 
 func (f *fakeTest) history(t *testing.T) *history.History {

@@ -69,6 +69,11 @@ func (p *paces) quickest(hazard fault.Hazard) wait.Pace {
 	return wait.Long
 }
 
+// isRuledOut reports whether a run has taken long skips, and the references have shown since that they are of no use.
+func (p *paces) isRuledOut(pace wait.Pace) bool {
+	return pace == wait.Long && p.quickest("") != wait.Long
+}
+
 // perform carries out a run at a pace. It falls back to the usual pace if long skips are of no use.
 func (p *paces) perform(pace wait.Pace, hazard fault.Hazard, at func(wait.Pace) (run.Recording, error)) (run.Recording, error) {
 	if pace == wait.Long && p.quickest(hazard) == wait.Long {

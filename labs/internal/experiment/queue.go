@@ -18,6 +18,7 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/inject"
+	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
 // queue takes the faults from the agenda, and hands them to the runner without waiting for them; see agenda.Way.
@@ -36,14 +37,41 @@ type queue struct {
 type entry struct {
 	fault    plan.Fault
 	known    run.Knowledge
-	previous *entry // begins before this one
-	shorter  *entry // the outage that shows whether this longer one is worth a try
+	early    bool      // comes before its turn, so no other fault may pass it
+	previous *entry    // was queued before this one
+	shorter  *entry    // the outage that shows whether this longer one is worth a try
+	pace     wait.Pace // is chosen when the fault begins
 
 	begun, ran, done chan struct{}
+	left             sync.Once
 	first            run.Recording // of its first run; zero if there is none
 	trial            *trial        // nil if the fault has turned out not to apply
-	// leave sets first, and lets the next fault begin in another world. Only its first call counts.
-	leave func(run.Recording)
+}
+
+func (e *entry) hazard() fault.Hazard { return e.fault.Halt.Kind().Hazard }
+
+// leave takes the first run of the fault. Only its first call counts.
+func (e *entry) leave(first run.Recording) {
+	e.left.Do(func() {
+		e.first = first
+		e.first.Looks, e.first.Early = nil, nil // they hold the content of the stores
+		close(e.ran)
+	})
+}
+
+func (e *entry) isOpen() bool {
+	select {
+	case <-e.done:
+		return false
+	default:
+		return true
+	}
+}
+
+func (e *entry) finish(t *trial) {
+	e.leave(run.Recording{})
+	e.trial = t
+	close(e.done)
 }
 
 // trial is a finished fault.
@@ -128,8 +156,9 @@ func (q *queue) Expect(faults []plan.Fault) {
 	q.runner.expect(faults)
 }
 
-func (q *queue) Begin(ctx context.Context, f plan.Fault, _ bool) (agenda.Turn, error) {
+func (q *queue) Begin(ctx context.Context, f plan.Fault, early bool) (agenda.Turn, error) {
 	e := q.add(f)
+	e.early = early
 	for _, earlier := range q.entries {
 		extends := f.Halt.Kind() == fault.ExtendedOutage && earlier.fault.Halt.Kind() == fault.LongOutage
 		if extends && slices.Contains(f.Covers, earlier.fault.Name) {
@@ -142,9 +171,7 @@ func (q *queue) Begin(ctx context.Context, f plan.Fault, _ bool) (agenda.Turn, e
 
 func (q *queue) Omit(f plan.Fault, why string) {
 	e := q.add(f)
-	e.trial = notTried(e.fault, why)
-	close(e.ran)
-	close(e.done)
+	e.finish(notTried(e.fault, why))
 }
 
 func (q *queue) add(f plan.Fault) *entry {

@@ -10,32 +10,33 @@ import (
 
 	"github.com/mqlab/mqlab/labs/internal/agenda"
 
-	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/run/progress"
+	"github.com/mqlab/mqlab/labs/internal/run/record"
 )
 
 var errFailFast = errors.New(history.LeftOutByFailFast)
 
-// runner carries out the experiments side by side. They begin in the order of the calls to enqueue. A fault has a slot
-// only for its first run, so no world stands idle while it waits for a reference.
+// runner carries out the experiments side by side. They begin in the order of the calls to enqueue, except that a chain may
+// take a later one. A chain has a slot only while it runs, so no world stands idle while a fault waits for a reference.
 type runner struct {
 	test      *Test
 	agenda    *agenda.Agenda
 	stop      context.CancelCauseFunc
-	slots     chan struct{} // has a token for each fault that may begin
+	slots     chan struct{} // has a token for each chain that may begin
 	worlds    int           // see grow
 	first     atomic.Pointer[entry]
 	last      *entry
 	running   sync.WaitGroup
+	chains    chains
 	restarted atomic.Bool // checkRestart has begun
 	erased    []string    // see history.State
 
 	mu        sync.Mutex
+	waiting   []*entry
 	tally     tally
 	confirmed []defect
 	stalled   []fault.Hazard
@@ -44,6 +45,7 @@ type runner struct {
 
 func newRunner(t *Test, a *agenda.Agenda, stop context.CancelCauseFunc) *runner {
 	r := &runner{test: t, agenda: a, stop: stop, slots: make(chan struct{}, cap(t.pool.free)), worlds: t.pool.worlds, tally: tally{began: time.Now()}}
+	r.chains.test, r.chains.credit = t, map[fault.Hazard]int{}
 	for range r.worlds {
 		r.slots <- struct{}{}
 	}
@@ -82,35 +84,80 @@ func (r *runner) enqueue(ctx context.Context, e *entry) {
 	}
 	if e.shorter == nil {
 		r.last = e
-		r.with(func() { r.tally.queued = append(r.tally.queued, e.fault) })
+		r.with(func() { r.tally.queued, r.waiting = append(r.tally.queued, e.fault), append(r.waiting, e) })
+		r.running.Go(func() { r.work(ctx) })
+		return
 	}
 	r.running.Go(func() {
-		defer close(e.done)
-		if e.shorter != nil && !mayOutlast(e.shorter) {
-			close(e.ran)
+		if !mayOutlast(e.shorter) {
+			e.finish(nil)
 			return
 		}
-		if e.previous != nil {
-			<-e.previous.begun
-		}
-		<-r.slots
-		r.awaitSuspects()
-		release := sync.OnceFunc(func() { r.slots <- struct{}{} })
-		defer release()
-		var once sync.Once
-		e.leave = func(first run.Recording) {
-			once.Do(func() {
-				e.first = first
-				e.first.Looks, e.first.Early = nil, nil // they hold the content of the stores
-				close(e.ran)
-			})
-			if cap(r.slots) > 1 { // a single world is needed for the references
-				release()
-			}
-		}
-		defer e.leave(run.Recording{})
-		e.trial = r.carryOut(ctx, e)
+		r.with(func() { r.waiting = slices.Insert(r.waiting, 0, e) })
+		r.work(ctx)
 	})
+}
+
+// work waits for a slot, and begins a chain with the first fault that is still waiting.
+func (r *runner) work(ctx context.Context) {
+	<-r.slots
+	release := sync.OnceFunc(func() { r.slots <- struct{}{} })
+	defer release()
+	r.awaitSuspects()
+	e := r.take(ctx, func(*entry) bool { return true })
+	if e == nil {
+		return
+	}
+	c := &chain{runner: r}
+	c.play(ctx, e)
+	if cap(r.slots) > 1 { // a single world is needed for the references
+		release()
+	}
+	c.end(ctx)
+	for _, l := range c.links {
+		<-l.entry.done
+	}
+}
+
+// take begins the first waiting fault that fits, or returns nil.
+func (r *runner) take(ctx context.Context, fits func(*entry) bool) *entry {
+	for {
+		e := r.remove(fits)
+		if e == nil {
+			return nil
+		}
+		why := r.begin(ctx, e.fault)
+		close(e.begun)
+		if why == "" {
+			e.pace = r.test.paces.choose(e.fault, &e.known.Setup)
+			return e
+		}
+		e.finish(notTried(e.fault, why))
+	}
+}
+
+// remove passes over no fault if the order decides when a finding comes, or which one.
+func (r *runner) remove(fits func(*entry) bool) *entry {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for i, e := range r.waiting {
+		if fits(e) {
+			r.waiting = slices.Delete(r.waiting, i, i+1)
+			return e
+		}
+		if e.early || e.known.Setup.Choice.FailFast {
+			break
+		}
+	}
+	return nil
+}
+
+// mayExtend reports whether a chain may take a further fault. A few faults would not pay for the reference of chains.
+func (r *runner) mayExtend() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	pays := r.chains.begun.Load() || r.tally.planned()-r.tally.begun() > 2*r.test.pool.worlds
+	return pays && !slices.ContainsFunc(r.suspects, (*entry).isOpen)
 }
 
 // awaitFirst lets the first fault go ahead of other runs.
@@ -125,7 +172,9 @@ func (r *runner) awaitBaseline() {
 	r.awaitFirst()
 	if err := r.test.awaitBaseline(); err != nil {
 		r.stop(err)
+		return
 	}
+	r.chains.allowed.Store(r.test.wantsChains())
 }
 
 // mayOutlast waits for an outage, and reports whether a longer one can show more. It cannot if the program has given up
@@ -139,14 +188,11 @@ func mayOutlast(outage *entry) bool {
 	return t.got.Retried && t.Result.Outcome != evidence.Lost
 }
 
-// carryOut runs a fault, and ends the test after an error. A fault that has met an obstacle gets it as its reason.
-func (r *runner) carryOut(ctx context.Context, e *entry) *trial {
-	why := r.begin(ctx, e.fault)
-	close(e.begun)
-	if why != "" {
-		return notTried(e.fault, why)
-	}
-	t, err := r.confirm(ctx, e)
+// carryOut finishes a fault after its first run, and ends the test after an error. A fault that has met an obstacle gets it
+// as its reason.
+func (r *runner) carryOut(ctx context.Context, l link) *trial {
+	e := l.entry
+	t, err := r.confirm(ctx, l)
 	if err == nil {
 		r.end(ctx, e, t)
 		if t.Result.Fails() {
@@ -226,11 +272,8 @@ func (r *runner) end(ctx context.Context, e *entry, t *trial) {
 	if t.Trial.Stall != nil && (f.Fails() || t.Trial.FaultKind().Hazard.Condition() != "") {
 		r.stalled = append(r.stalled, t.Trial.FaultKind().Hazard)
 	}
-	draft, output := t.Trial, map[string]*launch.Tail{} // the receiver hides the secrets in place
+	draft, output := t.Trial, record.CloneOutput(t.Output) // the receiver hides the secrets in place
 	draft.Experiment, draft.Timeline.Moments = nil, slices.Clone(draft.Timeline.Moments)
-	for step, tail := range t.Output {
-		output[step] = new(slices.Clone(*tail))
-	}
 	r.test.Progress(progress.Progress{Phase: progress.Injected, Number: len(r.tally.ended), Finding: f, Final: true, Trial: &draft, Output: output})
 	if len(r.tally.running) > 0 {
 		r.test.Progress(r.progress(progress.Waiting, r.tally.awaited()))

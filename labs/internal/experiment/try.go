@@ -12,17 +12,41 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 )
 
-// try runs an experiment, and judges it. If its follow-up message may have repaired some damage, a second run leaves that
-// message out, and the worse result counts. For canWait, see task.
-func (r *runner) try(ctx context.Context, e *entry, pace wait.Pace, canWait bool) (*trial, error) {
-	script := run.Injecting(e.fault, e.known, r.test.Scenario.Supply())
-	script.Pace = pace
-	followed, err := r.play(ctx, e, script, canWait)
+// scriptOf returns the script of a fault's own experiment.
+func (t *Test) scriptOf(e *entry, pace wait.Pace) run.Script {
+	s := run.Injecting(e.fault, e.known, t.Scenario.Supply())
+	s.Pace = pace
+	return s
+}
+
+// firstTry is try for a fault that has been through a chain.
+func (r *runner) firstTry(ctx context.Context, l link) (*trial, error) {
+	switch e := l.entry; {
+	case l.cleared != nil:
+		e.leave(l.got)
+		return &trial{Finding: *l.cleared, got: e.first}, nil
+	case l.first:
+		followed, err := r.evaluate(ctx, e, r.test.scriptOf(e, l.pace), l.got, l.err)
+		return r.orWithoutFollowUp(ctx, e, e.pace, followed, err)
+	}
+	return r.try(ctx, l.entry, l.entry.pace)
+}
+
+// try runs an experiment, and judges it.
+func (r *runner) try(ctx context.Context, e *entry, pace wait.Pace) (*trial, error) {
+	followed, err := r.play(ctx, e, r.test.scriptOf(e, pace))
+	return r.orWithoutFollowUp(ctx, e, pace, followed, err)
+}
+
+// orWithoutFollowUp takes an experiment. If its follow-up message may have repaired some damage, a second run leaves that
+// message out, and the worse result counts.
+func (r *runner) orWithoutFollowUp(ctx context.Context, e *entry, pace wait.Pace, followed *trial, err error) (*trial, error) {
 	if err != nil || !followed.mayHideDamage {
 		return followed, err
 	}
+	script := r.test.scriptOf(e, pace)
 	script.NoFollowUp = true
-	alone, err := r.play(ctx, e, script, false)
+	alone, err := r.play(ctx, e, script)
 	if err != nil || isWorse(alone.Finding, followed.Finding) {
 		return alone, err
 	}
@@ -51,17 +75,17 @@ func gravity(f judge.Finding) int {
 }
 
 // play performs one run of an experiment, and judges it.
-func (r *runner) play(ctx context.Context, e *entry, script run.Script, canWait bool) (*trial, error) {
-	if err := ctx.Err(); err != nil {
-		return nil, err
-	}
-	t, pace := r.test, script.Pace
-	got, err := t.paces.perform(pace, e.fault.Halt.Kind().Hazard, func(pace wait.Pace) (run.Recording, error) {
+func (r *runner) play(ctx context.Context, e *entry, script run.Script) (*trial, error) {
+	got, err := r.test.paces.perform(script.Pace, e.hazard(), func(pace wait.Pace) (run.Recording, error) {
 		script.Pace = pace
-		experiment := playing(e.known, script)
-		experiment.canWait = canWait
-		return t.pool.perform(ctx, experiment)
+		return r.test.pool.perform(ctx, playing(e.known, script))
 	})
+	return r.evaluate(ctx, e, script, got, err)
+}
+
+// evaluate judges the result of such a run.
+func (r *runner) evaluate(ctx context.Context, e *entry, script run.Script, got run.Recording, err error) (*trial, error) {
+	t := r.test
 	e.leave(got)
 	if err == nil {
 		t.prepare(ctx, got)
@@ -69,8 +93,8 @@ func (r *runner) play(ctx context.Context, e *entry, script run.Script, canWait 
 	if unfit := t.awaitBaseline(); unfit != nil {
 		return nil, unfit
 	}
-	if err == nil && script.Pace == wait.Long && t.paces.quickest("") != wait.Long { // the references have ruled it out since
-		return r.play(ctx, e, script, canWait)
+	if err == nil && t.paces.isRuledOut(script.Pace) {
+		return r.play(ctx, e, script)
 	}
 	done := &trial{got: got}
 	if err == nil {

@@ -22,7 +22,7 @@ type Recording struct {
 	Skipped time.Duration
 
 	Looks     []Look             // one for each episode, until the program is stuck or a fault is not tried
-	Early     *EarlyLook         `json:",omitempty"` // nil if no message has followed up on the fault
+	Early     *EarlyLook         `json:",omitempty"` // nil if no message has followed up on the last fault
 	Path      []*compare.Changes // see Script.Watched
 	Steps     []compare.Step     `json:",omitempty"` // of the watched messages
 	Variation compare.Variation

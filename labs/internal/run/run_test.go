@@ -105,12 +105,20 @@ func TestAReferenceIsTheScriptWithoutItsFault(t *testing.T) {
 	})
 }
 
-func TestNoEpisodeMayFollowAFault(t *testing.T) {
+func TestTheRecoveredInstanceTakesTheNextFault(t *testing.T) {
 	surveyed(t, runtest.StoreThenAck, func(t *testing.T, w run.World, k run.Knowledge) {
-		s := run.Injecting(crashBeforeTheAck(t, k), k, 0)
-		s.Episodes = append(s.Episodes, run.Episode{})
-		if _, err := run.Run(t.Context(), w, k, s); err == nil {
-			t.Error("the script was played")
+		crash := crashBeforeTheAck(t, k)
+		got, err := run.Chain(t.Context(), w, k, run.Injecting(crash, k, 0), func(sofar run.Recording) (*plan.Fault, wait.Pace) {
+			if len(sofar.Looks) == 3 {
+				return nil, 0
+			}
+			return &crash, wait.Usual
+		})
+		if rows := rowsAtLooks(got); err != nil || !slices.Equal(rows, []int{3, 6, 9}) || got.History.Course.Starts != 4 {
+			t.Fatalf("the looks show %v rows after %d starts: %v", rows, got.History.Course.Starts, err)
+		}
+		if last := got.LastEpisode(); len(last.Sent) != 3 || len(last.History.Trials) != 2 || !last.History.Trials[1].Struck() {
+			t.Errorf("the last episode has the messages %+v, and the trials %+v", last.Sent, last.History.Trials)
 		}
 	})
 }

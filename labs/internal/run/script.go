@@ -1,7 +1,6 @@
 package run
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -105,15 +104,4 @@ func (s Script) Delay(k Knowledge) time.Duration {
 		return variedBy
 	}
 	return 0
-}
-
-// fault returns the fault of the script, or nil. So far only the last episode can have one.
-func (s Script) fault() (f *plan.Fault, _ error) {
-	for _, e := range s.Episodes {
-		if f != nil {
-			return nil, errors.New("play a script: an episode follows the fault")
-		}
-		f = e.Fault
-	}
-	return f, nil
 }

@@ -73,6 +73,11 @@ type Finding struct {
 	Random   []compare.RandomValue
 }
 
+// isHarmless reports whether the fault has been judged, and has shown at most a warning.
+func (f Finding) isHarmless() bool {
+	return f.Trial.NotTried == "" && f.Result.Outcome != evidence.Inconclusive && !f.Result.Defective()
+}
+
 // NotTried returns the finding of a fault without a recording.
 func NotTried(f plan.Fault, why string) Finding {
 	return Finding{Trial: history.Trial{Fault: f.Injection, Kind: f.Halt.Kind().ID, Point: f.Point, NotTried: why}}

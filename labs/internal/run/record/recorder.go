@@ -110,7 +110,7 @@ func (rec *Recorder) Ignores(target string) bool {
 }
 
 // Finish completes a history with the parts that the judge does not read, and returns the output of each trial. The
-// program must have ended. looks is the time of all looks.
+// program must rest or have ended. looks is the time of all looks.
 func (rec *Recorder) Finish(h *history.History, now time.Time, looks time.Duration) (outputs []map[string]*launch.Tail) {
 	h.Course.Ended, h.Path = now, plan.Path(&h.Profile, h.Trials)
 	h.Profile.Process.Stubborn = rec.Profile.Process.Stubborn
@@ -119,14 +119,31 @@ func (rec *Recorder) Finish(h *history.History, now time.Time, looks time.Durati
 		h.Course.Remark, h.Course.Starts = r.Contact.Remark, len(r.Instances)
 		spent.Starts, spent.Work = r.Starting(), r.Effort.Sum
 		for i, t := range r.Trials[:len(h.Trials)] {
-			h.Trials[i].Timeline = t.Timeline
-			rec.Hide.Timeline(&t.Timeline)
+			h.Trials[i].Timeline = cloneTimeline(t.Timeline)
+			rec.Hide.Timeline(&h.Trials[i].Timeline)
 			h.Profile.Noise = units.Noise(slices.Concat(h.Profile.Noise, t.Line, t.Recovery), r.Matters)
-			outputs = append(outputs, t.Output)
+			outputs = append(outputs, CloneOutput(t.Output))
 		}
 	})
 	// The program may work during a look or beside a start, so the waits are what is left.
 	spent.Waits = max(0, now.Sub(h.Course.Started)-spent.Starts-spent.Work-spent.Looks)
 	h.Course.Spent = spent
 	return outputs
+}
+
+func cloneTimeline(t history.Timeline) history.Timeline {
+	t.Moments = slices.Clone(t.Moments)
+	for i := range t.Moments {
+		t.Moments[i].Details = slices.Clone(t.Moments[i].Details)
+	}
+	return t
+}
+
+// CloneOutput returns a copy of a trial's output.
+func CloneOutput(output map[string]*launch.Tail) map[string]*launch.Tail {
+	clone := map[string]*launch.Tail{}
+	for step, tail := range output {
+		clone[step] = new(slices.Clone(*tail))
+	}
+	return clone
 }

@@ -1,0 +1,21 @@
+# Defects that an earlier or a later fault in the same world could hide. Only an error brings them out, so they come late
+# in a test, when the chains have begun.
+prepare: |
+  orders() { rabbitmq --sandbox --queue orders --message "$ORDER" "$@"; }
+cases:
+  retry-moves-deadline:
+    why: After an error, the retry stores a deadline that is half an hour late. A chain skips more time than that.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'deadline.py:15'}
+    run: BUG=1 orders -- python deadline.py
+  retry-moves-deadline-fixed:
+    why: The retry stores the same deadline.
+    truth: {verdict: SAFE}
+    run: orders -- python deadline.py
+  first-error-is-forgiven:
+    why: An instance drops the order that meets its first error, and retries only from the second on.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'first_error.py:16'}
+    run: orders -- python first_error.py
+  start-books-last-failure:
+    why: Each start books the order of the latest error again, from an ignored file. The next error would replace that file.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: redone, line: 'last_failure.py:15'}
+    run: orders --ignore last-failure -- python last_failure.py

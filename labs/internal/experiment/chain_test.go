@@ -1,0 +1,70 @@
+package experiment
+
+import (
+	"fmt"
+	"maps"
+	"testing"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/experiment/judge"
+	"github.com/mqlab/mqlab/labs/internal/run/runtest"
+)
+
+// sellsOut takes one of a few items for each delivery of an order that it has already marked. Once they are gone, a
+// repetition leaves no trace.
+func sellsOut(p *runtest.Process, id string) {
+	const stock = 9
+	p.Store("done", id)
+	if sold := len(p.World.Rows("sold")); sold < stock {
+		p.Insert("sold", fmt.Sprint("item ", sold))
+	}
+	p.Ack()
+}
+
+// forgetsWhenBusy loses a redelivered order only amid others, so the first faults find nothing.
+func forgetsWhenBusy(p *runtest.Process, id string) {
+	waiting := 0
+	if p.World.Locked(func() { waiting = len(p.World.Queue) }); waiting < 2 || p.InHand.Redelivered == "" {
+		p.Store("done", id)
+	}
+	p.Ack()
+}
+
+func outcomes(h *history.History) map[string]evidence.Outcome {
+	all := map[string]evidence.Outcome{}
+	for _, f := range assert.Findings(h) {
+		all[f.Fault] = f.Outcome
+	}
+	return all
+}
+
+func TestChainsChangeNoResult(t *testing.T) {
+	for name, c := range map[string]struct {
+		handle func(*runtest.Process, string)
+		saves  bool
+	}{
+		"right":          {runtest.StoreThenAck, true},
+		"loses":          {runtest.MarkThenWork, false},
+		"repeats":        {runtest.InsertThenAck, false},
+		"sells out":      {sellsOut, false},
+		"loses in crowd": {forgetsWhenBusy, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withProgram(t, c.handle, func(t *testing.T, f *fakeTest) {
+				f.Setup.Choice.Parallel = 1
+				single := newFakeTest(f.fakeSandbox)
+				single.Archive = judge.NewArchive()
+				with, without := f.history(t), single.history(t)
+				if got, want := outcomes(with), outcomes(without); !maps.Equal(got, want) {
+					t.Errorf("the outcomes are\n%v, and without chains\n%v", got, want)
+				}
+				const waste = 4 // the reference of chains, and a fault of each hazard
+				if got, want := with.Course.Starts, without.Course.Starts; got > want+waste || c.saves && got >= want {
+					t.Errorf("there are %d starts, and %d without chains", got, want)
+				}
+			})
+		})
+	}
+}
