@@ -356,3 +356,19 @@ func TestCopyOfAnotherDatabaseIsRefused(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestAnIdleConnectionToMySQLSurvivesManySkips(t *testing.T) {
+	p := labs.Probe{Kind: labs.ProbeMySQL, Target: original(t, labs.ProbeMySQL)}
+	w := openWorld(t, configOf(labs.Test{Probe: p.Target + ": SELECT 1"}))
+	ctx, leave := w.Context(t.Context())
+	defer leave()
+	db, err := connect.MySQL(ctx, p, true)
+	must(t, err)
+	defer func() { must(t, db.Close()) }()
+	idle, err := db.Conn(ctx)
+	must(t, err)
+	for range 100 {
+		w.Clock().Skip(time.Second)
+	}
+	must(t, errors.Join(idle.PingContext(ctx), idle.Close()))
+}

@@ -55,6 +55,7 @@ func (m *mysql) command() []string {
 		"--skip-networking", "--socket=" + m.socket(), "--pid-file=" + filepath.Join(m.dir, "pid"), "--init-file=" + filepath.Join(m.data(), "start.sql"),
 		"--secure-file-priv=" + m.dir, "--innodb-flush-log-at-trx-commit=2", "--innodb-buffer-pool-load-at-startup=0", "--innodb-stats-persistent=0",
 		"--table-definition-cache=100000", "--max-allowed-packet=1G", "--connect-timeout=31536000",
+		"--net-retry-count=4294967295", // each skip interrupts the wait of an idle connection, and ten would end it
 	}, m.options())
 }
 
