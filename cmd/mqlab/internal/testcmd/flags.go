@@ -87,7 +87,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.DurationVar(&f.settle, "settle", 0, "how long to wait in real time for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
 	f.bindRequests(s)
 	f.bindHazards(s, &f.Choice)
-	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a restart of a real broker; a topic replay; a start under a large backlog")
+	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a restart of a real broker; a topic replay; a start under a large backlog. In the sandbox, each fault gets a fresh world")
 	s.BoolVar(&f.FailWrites, "fail-writes", false, "also make pings, polls and log lines return an error, and try each error amid six messages too")
 	s.BoolVar(&f.verbose, "verbose", false, "print every fault, and not only the findings")
 	s.StringArrayVar(&f.Code, "code", nil, "your own code is in the folder or package `NAME`, such as com.shop; for the source lines of a finding (default: guessed)")

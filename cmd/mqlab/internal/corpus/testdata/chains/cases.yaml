@@ -4,7 +4,7 @@ prepare: |
   orders() { rabbitmq --sandbox --queue orders --message "$ORDER" "$@"; }
 cases:
   retry-moves-deadline:
-    why: After an error, the retry stores a deadline that is half an hour late. A chain skips more time than that.
+    why: After an error, the retry stores a deadline that is half an hour early. A chain skips more time than that.
     truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'deadline.py:15'}
     run: BUG=1 orders -- python deadline.py
   retry-moves-deadline-fixed:
@@ -17,5 +17,5 @@ cases:
     run: orders -- python first_error.py
   start-books-last-failure:
     why: Each start books the order of the latest error again, from an ignored file. The next error would replace that file.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: redone, line: 'last_failure.py:15'}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: retried, line: 'last_failure.py:15'}
     run: orders --ignore last-failure -- python last_failure.py

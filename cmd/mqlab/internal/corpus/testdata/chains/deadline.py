@@ -19,7 +19,7 @@ def handle(order: str) -> None:
     try:
         store(order, 60)
     except sqlite3.OperationalError:
-        store(order, 90 if BUG else 60)
+        store(order, 30 if BUG else 60)
 
 
 rabbit.consume(handle)
