@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"os/user"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -20,6 +21,12 @@ const Password = "s3cret/@"
 
 // MariaDB starts a server with the database shop, and returns the URL for the user app.
 func MariaDB(t testing.TB) string {
+	t.Helper()
+	return MariaDBWith(t)
+}
+
+// MariaDBWith is MariaDB with further options for the server.
+func MariaDBWith(t testing.TB, options ...string) string {
 	t.Helper()
 	me, err := user.Current()
 	if err != nil {
@@ -36,8 +43,8 @@ func MariaDB(t testing.TB) string {
 	if err := os.WriteFile(dir+"/setup.sql", []byte(setup), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	serve(t, port, find(t, "mariadbd"), append(common, "--bind-address=127.0.0.1", "--port="+port,
-		"--skip-name-resolve", "--socket=socket", "--init-file="+dir+"/setup.sql")...)
+	serve(t, port, find(t, "mariadbd"), slices.Concat(common, options, []string{"--bind-address=127.0.0.1", "--port=" + port,
+		"--skip-name-resolve", "--socket=socket", "--init-file=" + dir + "/setup.sql"})...)
 	return "mysql://app@127.0.0.1:" + port + "/shop"
 }
 

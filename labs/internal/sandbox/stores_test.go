@@ -372,3 +372,23 @@ func TestAnIdleConnectionToMySQLSurvivesManySkips(t *testing.T) {
 	}
 	must(t, errors.Join(idle.PingContext(ctx), idle.Close()))
 }
+
+func TestACopyOfPostgresBehavesLikeItsOriginal(t *testing.T) {
+	u, _ := database.ParseURL(original(t, labs.ProbePostgres))
+	execute(t.Context(), t, u.String(), "CREATE ROLE boss", "CREATE ROLE clerk", "GRANT boss TO clerk WITH ADMIN OPTION",
+		"CREATE DATABASE sorted TEMPLATE template0 ENCODING UTF8 LOCALE 'C' LOCALE_PROVIDER icu ICU_LOCALE 'de'")
+	// ALTER SYSTEM cannot run in the transaction of a seed.
+	shell(t, "psql -q '"+u.String()+"' -c \"ALTER SYSTEM SET array_nulls = off\" -c 'SELECT pg_reload_conf()'")
+	u.Path = "/sorted"
+	w := openWorld(t, configOf(labs.Test{Probe: u.String() + ": SELECT 1", Copies: []string{u.String()}}))
+	w.expect(u.String()+": SELECT concat_ws(' ', lower('Ä'), pg_has_role('clerk', 'boss', 'MEMBER WITH ADMIN OPTION'), current_setting('array_nulls'))", "ä t off")
+}
+
+func TestACopyOfMySQLBehavesLikeItsOriginal(t *testing.T) {
+	address := databasetest.MariaDBWith(t, "--default-time-zone=+08:00", "--div-precision-increment=2")
+	address = strings.Replace(address, "@", ":"+url.QueryEscape(databasetest.Password)+"@", 1)
+	w := openWorld(t, configOf(labs.Test{Probe: address + ": SELECT 1"}))
+	const settings = ": SELECT concat_ws(' ', @@global.time_zone, 1 / 3)"
+	w.expect(address+settings, "+08:00 0.33")
+	w.another(w.save()).expect(address+settings, "+08:00 0.33")
+}

@@ -20,6 +20,9 @@ func TestClosest(t *testing.T) {
 		{labs.ProbeMySQL, "8.0.36", "Ver 10.11.2-MariaDB", "'mysql-server>=8.0'"},
 		{labs.ProbeMySQL, "5.5.5-10.6.1-MariaDB", "Ver 9.6.0,Ver 10.11.2-MariaDB", "MariaDB 10.11"},
 		{labs.ProbeRedis, "7.4.0", "Redis server v=6.2.1,Redis server v=7.0.15", "7.0"},
+		{labs.ProbeRedis, "Valkey 9.1.0", "Redis server v=9.1.0,Valkey server v=9.2.0", "9.2"},
+		{labs.ProbeRedis, "Valkey 8.0.1", "Redis server v=6.2.1,Redis server v=7.0.15", "7.0"},
+		{labs.ProbeRedis, "8.0.1", "Valkey server v=8.0.1,Redis server v=8.8.0", "8.8"},
 	} {
 		var installed []Installation
 		for text := range strings.SplitSeq(c.installed, ",") {

@@ -28,13 +28,14 @@ func UsualPort(kind labs.ProbeKind) uint16 {
 type Version struct {
 	Major, Minor int
 	MariaDB      bool
+	Valkey       bool // its numbers are not those of Redis, and neither reads all dumps of the other
 }
 
 // versionNumber skips the 5.5.5 with which MariaDB greets its clients.
 var versionNumber = lazy.Regexp(`(?:^5\.5\.5-|^|[ =v])(\d+)(?:\.(\d+)|[a-z])`)
 
 func parseVersion(text string) Version {
-	v := Version{MariaDB: strings.Contains(text, "MariaDB")}
+	v := Version{MariaDB: strings.Contains(text, "MariaDB"), Valkey: strings.Contains(text, "Valkey")}
 	if m := versionNumber().FindStringSubmatch(text); m != nil {
 		v.Major, _ = strconv.Atoi(m[1])
 		v.Minor, _ = strconv.Atoi(m[2]) // a beta has none
@@ -108,7 +109,10 @@ func closest(kind labs.ProbeKind, installed []Installation, original Version) (I
 		return Installation{}, fmt.Errorf("the original has version %s, and no server for that is installed; run %s", original, InstallCommand(kind, original))
 	}
 	distance := func(i Installation) int {
-		const older = 10_000
+		const older, otherProduct = 10_000, 100_000
+		if i.Valkey != original.Valkey {
+			return otherProduct - i.number()
+		}
 		ahead := i.number() - original.number()
 		if ahead < 0 && (kind != labs.ProbePostgres || i.Major != original.Major) {
 			return older - ahead
@@ -137,6 +141,8 @@ func InstallCommand(kind labs.ProbeKind, v Version) string {
 		return conda("mysql-server") + " mysql-client"
 	case kind == labs.ProbeRedis && anyVersion:
 		return "apt install redis-server"
+	case v.Valkey:
+		return conda("valkey-server")
 	case kind == labs.ProbeRedis:
 		return conda("redis-server")
 	}

@@ -46,13 +46,16 @@ func (m *mysql) create(ctx context.Context) error {
 		command = slices.Concat([]string{m.installation.tool("mariadb-install-db", "mysql_install_db")}, options, []string{"--skip-test-db", "--force"})
 	}
 	const user = "CREATE USER IF NOT EXISTS " + admin + "@localhost;\nGRANT ALL ON *.* TO " + admin + "@localhost WITH GRANT OPTION;\n"
-	return cmp.Or(m.run(ctx, command...), os.WriteFile(filepath.Join(m.data(), "start.sql"), []byte(user), 0o600))
+	return cmp.Or(m.run(ctx, command...), os.WriteFile(m.startFile(), []byte(user), 0o600))
 }
+
+// startFile has the statements that the server runs at each start.
+func (m *mysql) startFile() string { return filepath.Join(m.data(), "start.sql") }
 
 // command keeps all tables in the cache, where the times of their changes are.
 func (m *mysql) command() []string {
 	return slices.Concat([]string{m.installation.Program}, m.common(), []string{
-		"--skip-networking", "--socket=" + m.socket(), "--pid-file=" + filepath.Join(m.dir, "pid"), "--init-file=" + filepath.Join(m.data(), "start.sql"),
+		"--skip-networking", "--socket=" + m.socket(), "--pid-file=" + filepath.Join(m.dir, "pid"), "--init-file=" + m.startFile(),
 		"--secure-file-priv=" + m.dir, "--innodb-flush-log-at-trx-commit=2", "--innodb-buffer-pool-load-at-startup=0", "--innodb-stats-persistent=0",
 		"--table-definition-cache=100000", "--max-allowed-packet=1G", "--connect-timeout=31536000",
 		"--net-retry-count=4294967295", // each skip interrupts the wait of an idle connection, and ten would end it

@@ -51,26 +51,14 @@ func (*mysql) measure(ctx context.Context, from source) (int64, error) {
 	return strconv.ParseInt(rows[0][0], 10, 64)
 }
 
-// learn takes the names of the original's databases, and the settings that change what a statement does.
+// learn takes the names of the original's databases, and with the first copy its settings.
 func (m *mysql) learn(ctx context.Context, from source) error {
+	isFirst := m.others == nil
 	names, err := query(ctx, from.probe(), "SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT IN "+mysqlOwn)
-	if m.others = slices.Concat(m.others, slices.Concat(names...)); err != nil || m.inherited != nil {
+	if m.others = slices.Concat(m.others, slices.Concat(names...)); err != nil || !isFirst {
 		return err
 	}
-	settings, err := query(ctx, from.probe(), "SHOW GLOBAL VARIABLES WHERE variable_name IN ('sql_mode', 'tx_isolation', 'transaction_isolation', 'autocommit')")
-	return cmp.Or(err, withSQL(ctx, m.probe(""), func(db session) error {
-		for _, s := range settings {
-			name := strings.Replace(s[0], "tx_", "transaction_", 1)
-			chosen := slices.ContainsFunc(m.Settings, func(own string) bool { return strings.HasPrefix(strings.ReplaceAll(own, "-", "_"), name+"=") })
-			if chosen {
-				continue
-			}
-			if _, unknown := db.ExecContext(ctx, "SET GLOBAL "+backquoted(s[0])+" = ?", s[1]); unknown == nil { // to another version
-				m.inherited = append(m.inherited, name+"="+s[1])
-			}
-		}
-		return nil
-	}))
+	return m.inherit(ctx, from)
 }
 
 func (m *mysql) noteUncopied() {

@@ -60,11 +60,24 @@ const (
 		UNION ALL SELECT format('ALTER ROLE %I LOGIN %sSUPERUSER %sINHERIT %sCREATEROLE %sCREATEDB %sREPLICATION %sBYPASSRLS', VARIADIC rolname::text ||
 			ARRAY(SELECT CASE WHEN has THEN '' ELSE 'NO' END FROM unnest(ARRAY[rolsuper, rolinherit, rolcreaterole, rolcreatedb, rolreplication, rolbypassrls]) has))
 			FROM pg_roles WHERE rolname !~ '^(pg_|mqlab$)'
-		UNION ALL SELECT format('GRANT %s TO %s', roleid::regrole, member::regrole) FROM pg_auth_members WHERE member::regrole::text !~ '^pg_'`
+		UNION ALL SELECT format('GRANT %s TO %s', roleid::regrole, member::regrole) ||
+			coalesce(' WITH ADMIN ' || admin_option || ', INHERIT ' || (to_jsonb(m)->>'inherit_option') || ', SET ' || (to_jsonb(m)->>'set_option'),
+				CASE WHEN admin_option THEN ' WITH ADMIN OPTION' ELSE '' END)
+			FROM pg_auth_members m WHERE member::regrole::text !~ '^pg_'`
 	postgresCreation = `
 		SELECT format('CREATE DATABASE %I TEMPLATE template0 OWNER %s ENCODING %L', datname, datdba::regrole, pg_encoding_to_char(encoding)),
-			format(' LC_COLLATE %L LC_CTYPE %L', datcollate, datctype), datcollate
-		FROM pg_database WHERE datname = current_database()`
+			CASE j->>'datlocprovider'
+				WHEN 'i' THEN format(' LOCALE_PROVIDER icu ICU_LOCALE %L', locale) || coalesce(' ICU_RULES ' || quote_literal(j->>'daticurules'), '')
+				WHEN 'b' THEN format(' LOCALE_PROVIDER builtin BUILTIN_LOCALE %L', locale) ELSE '' END,
+			format(' LC_COLLATE %L LC_CTYPE %L', datcollate, datctype), coalesce(locale, datcollate)
+		FROM pg_database d, to_jsonb(d) j, coalesce(j->>'datlocale', j->>'daticulocale') locale WHERE datname = current_database()`
+	// postgresBehaviour returns the server's own settings that decide what a statement does. They go to the database, where one
+	// that this machine lacks cannot keep the server from starting.
+	postgresBehaviour = `
+		SELECT name, format('SELECT set_config(%L, %L, true); ALTER DATABASE %I SET %1$I FROM CURRENT', name, setting, current_database())
+		FROM pg_settings WHERE context IN ('user', 'superuser') AND source IN ('configuration file', 'command line', 'environment variable')
+			AND category ~ '^(Client Connection|Query Tuning|Lock|Version and Platform|Customized|Error)'
+			AND name !~ 'read_only|librar|tablespace|^lc_messages$|^client_encoding$'`
 	// The value of a list such as search_path has its own quotes, so only set_config takes it as it is.
 	postgresSettings = `
 		SELECT format('SELECT set_config(%L, %L, true); ALTER ROLE %s IN DATABASE %I SET %1$I FROM CURRENT',
@@ -89,10 +102,30 @@ func (p postgres) copy(ctx context.Context, from source) error {
 			if err := p.transfer(ctx, from); err != nil {
 				return err
 			}
+			if err := p.behaveLike(ctx, original, private); err != nil {
+				return err
+			}
 			settings, err := original.rows(ctx, postgresSettings)
 			return cmp.Or(err, private.run(ctx, slices.Concat(settings...)...))
 		})
 	})
+}
+
+// behaveLike takes the settings of the original's server, except those that the user has chosen.
+func (p postgres) behaveLike(ctx context.Context, original, private session) error {
+	settings, err := original.rows(ctx, postgresBehaviour)
+	var refused []string
+	for _, s := range settings {
+		name, statement := s[0], s[1]
+		isChosen := slices.ContainsFunc(p.Settings, func(own string) bool { return strings.HasPrefix(strings.ToLower(own), strings.ToLower(name)+"=") })
+		if !isChosen && private.run(ctx, statement) != nil {
+			refused = append(refused, name)
+		}
+	}
+	if refused != nil && ctx.Err() == nil {
+		p.Owner.Filled(p.Kind, "this machine cannot take the original's "+strings.Join(refused, ", "))
+	}
+	return err
 }
 
 // createLike creates the users and an empty database.
@@ -109,8 +142,11 @@ func (p postgres) createLike(ctx context.Context, original, private session) err
 			return err
 		}
 	}
-	statement, locale, name := creation[0][0], creation[0][1], creation[0][2]
-	if private.run(ctx, statement+locale) == nil {
+	statement, provider, locale, name := creation[0][0], creation[0][1], creation[0][2], creation[0][3]
+	if private.run(ctx, statement+provider+locale) == nil {
+		return nil
+	}
+	if provider != "" && private.run(ctx, statement+provider) == nil { // it sorts without the machine's locale
 		return nil
 	}
 	p.Owner.Filled(p.Kind, "texts sort by their bytes, because this machine lacks the locale "+name)

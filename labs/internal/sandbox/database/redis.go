@@ -59,6 +59,14 @@ func redisDatabases(info map[string]string) (numbers []string) {
 	return numbers
 }
 
+// versionIn reads the answer to INFO, in which every Valkey claims to be Redis 7.2.
+func versionIn(info map[string]string) Version {
+	if own := info["valkey_version"]; own != "" {
+		return parseVersion("Valkey " + own)
+	}
+	return parseVersion(info["redis_version"])
+}
+
 func (r *redisServer) describe(ctx context.Context, a Account) (Version, error) {
 	from, err := r.sourceOf(ctx, a)
 	if errors.Is(err, errNoOriginal) {
@@ -70,7 +78,7 @@ func (r *redisServer) describe(ctx context.Context, a Account) (Version, error) 
 	if mode := cmp.Or(info["redis_mode"], info["server_mode"], "standalone"); mode != "standalone" {
 		return Version{}, fmt.Errorf("the original runs as a %s, and the sandbox has only single servers", mode)
 	}
-	return parseVersion(info["redis_version"]), cmp.Or(err, withRedis(ctx, from.probe(), func(c *redis.Client) error {
+	return versionIn(info), cmp.Or(err, withRedis(ctx, from.probe(), func(c *redis.Client) error {
 		for _, name := range []string{"databases", "notify-keyspace-events"} {
 			if value := c.ConfigGet(ctx, name).Val()[name]; value != "" { // a hosted server may refuse CONFIG
 				r.inherited = append(r.inherited, name+"="+value)
@@ -130,7 +138,7 @@ func (r *redisServer) copy(ctx context.Context, from source) error {
 		}))
 	}
 	if redis.HasErrorPrefix(err, "DUMP payload version") {
-		return fmt.Errorf("the original is newer; run %s", InstallCommand(r.Kind, parseVersion(info["redis_version"])))
+		return fmt.Errorf("the installed server cannot read the original's data; run %s", InstallCommand(r.Kind, versionIn(info)))
 	}
 	if libraries := info["number_of_libraries"]; err != nil || cmp.Or(libraries, "0") == "0" {
 		return err
