@@ -18,11 +18,15 @@ import (
 // The limits of a service's mappings.
 const (
 	mostFile     = 16 << 20 // bytes
+	mostBodies   = 16 * mostFile
 	mostMappings = 10_000
 )
 
 // Mappings are the answers of a service, from WireMock's files. The first that matches a request counts.
-type Mappings struct{ all []mapping }
+type Mappings struct {
+	all  []mapping
+	size int // of all bodies
+}
 
 // Answers reads the service's file or folder, which has either the body of all answers or mappings.
 func (s Service) Answers() (body []byte, _ *Mappings, err error) {
@@ -32,7 +36,7 @@ func (s Service) Answers() (body []byte, _ *Mappings, err error) {
 	m := new(Mappings)
 	if isFolder(s.File) {
 		err = m.addFolder(s.File)
-	} else if body, err = os.ReadFile(s.File); err != nil || !hasMappings(textfile.Of(s.File, body)) {
+	} else if body, err = textfile.ReadBytes(s.File, mostFile); err != nil || !hasMappings(textfile.Of(s.File, body)) {
 		return body, nil, err
 	} else {
 		err = m.addFile(s.File, filepath.Dir(s.File))
@@ -51,7 +55,7 @@ var mappingKey = lazy.Regexp(`\b(mappings["'”]?\s*:\s*\[|request["'”]?\s*:\s
 
 // hasMappings also recognizes a damaged file, which must not pass for a body.
 func hasMappings(f textfile.File) bool {
-	values, err := f.Values()
+	values, err := f.WithoutComments().Values()
 	if err != nil || len(values) == 0 {
 		return mappingKey().Match(f.Data)
 	}
@@ -105,7 +109,7 @@ func (m *Mappings) addFile(path, folder string) error {
 }
 
 func (m *Mappings) add(f textfile.File, bodies string) error {
-	values, err := f.Values()
+	values, err := f.WithoutComments().Values()
 	for _, v := range values {
 		for _, item := range itemsOf(v) {
 			if len(m.all) == mostMappings {
@@ -114,6 +118,9 @@ func (m *Mappings) add(f textfile.File, bodies string) error {
 			parsed, err := parseMapping(item, bodies)
 			if err != nil {
 				return err
+			}
+			if m.size += len(parsed.body); m.size > mostBodies {
+				return item.Errorf("the bodies of a mock may have at most %d bytes in all", mostBodies)
 			}
 			m.all = append(m.all, parsed)
 		}

@@ -4,10 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"io/fs"
 	"maps"
 	"net/http"
-	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"unicode/utf8"
@@ -123,6 +122,7 @@ func (m *mapping) readURL(v textfile.Value) (err error) {
 	}
 	if v.Key == "urlPathTemplate" {
 		pattern = quotedVariable().ReplaceAllString(pattern, "[^/]+")
+		pattern = strings.ReplaceAll(pattern, regexp.QuoteMeta("**"), ".*")
 	}
 	m.withQuery = !strings.HasPrefix(v.Key, "urlPath")
 	if m.url, err = regexp.Compile("^(?:" + pattern + ")$"); err != nil {
@@ -178,7 +178,11 @@ func (m *mapping) readBody(v textfile.Value, bodies string) (err error) {
 		m.body = []byte(text)
 		return err
 	}
-	if m.body, err = fs.ReadFile(os.DirFS(bodies), strings.TrimPrefix(text, "/")); err != nil {
+	name := strings.TrimPrefix(text, "/")
+	if !filepath.IsLocal(name) {
+		return v.Errorf("read the body: %.80q is not in %s", name, bodies)
+	}
+	if m.body, err = textfile.ReadBytes(filepath.Join(bodies, name), mostFile); err != nil {
 		return v.Errorf("read the body in %s: %w", bodies, err)
 	}
 	return nil

@@ -17,7 +17,9 @@ const stubs = `{"mappings": [
 {"request": {"method": "GET", "urlPathTemplate": "/users/{id}"}, "response": {"jsonBody": {"vip": true}}},
 {"request": {"method": "GET", "url": "/users/7?full=1"}, "response": {"status": 403, "body": "no", "headers": {"x-why": ["a", "b"]}}},
 {"request": {"urlPattern": "/users/.*"}, "priority": 9, "response": {"base64Body": "AP8="}},
-{"request": {"method": "POST", "urlPath": "/pay"}, "response": {"bodyFileName": "paid.json"}}]}`
+{"request": {"method": "POST", "urlPath": "/pay"}, "response": {"bodyFileName": "paid.json"}}, // or "unpaid"
+/* Any path below, such as
+   /things/a/b. */ {"request": {"urlPathTemplate": "/things/**"}, "response": {"body": "http://x/*y*/"}}]}`
 
 func inFolder(t *testing.T, text string) {
 	t.Chdir(t.TempDir())
@@ -46,6 +48,7 @@ func TestMappings(t *testing.T) {
 		check("GET", "/users/7?x", `200 [] {"vip":true}`)
 		check("GET", "/users/7?full=1", "403 [a b] no")
 		check("PUT", "/users/7", "200 [] \x00\xff")
+		check("GET", "/things/a/b", "200 [] http://x/*y*/")
 		check("POST", "/pay", "200 [] 1")
 		check("POST", "/pay/order-123", "404")
 		if len(missed) != 1 || s.Mappings.add(textfile.Of("", []byte(missed[0].Mapping())), "") != nil {
@@ -71,6 +74,18 @@ func TestWrongMappings(t *testing.T) {
 		inFolder(t, strings.Replace(stubs, c[0], c[1], 1))
 		if _, _, err := (Service{File: "mappings/a.json"}).Answers(); err == nil || !strings.Contains(err.Error(), c[2]) {
 			t.Errorf("%s: got %v, want %s", c[1], err, c[2])
+		}
+	}
+}
+
+func TestAHugeFileIsRefused(t *testing.T) {
+	inFolder(t, stubs)
+	if err := os.Truncate("__files/paid.json", 3<<30); err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range []string{"__files/paid.json", "mappings"} {
+		if _, _, err := (Service{File: file}).Answers(); !strings.Contains(fmt.Sprint(err), "which is the limit") {
+			t.Errorf("%s: got %v", file, err)
 		}
 	}
 }

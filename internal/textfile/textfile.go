@@ -13,6 +13,8 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"github.com/mqlab/mqlab/internal/lazy"
 )
 
 // File is the content of a file, in UTF-8 and without a byte order mark. Invalid bytes stay.
@@ -23,22 +25,47 @@ type File struct {
 
 // Read reads a file or a pipe of at most limit bytes.
 func Read(path string, limit int) (File, error) {
+	data, err := ReadBytes(path, limit)
+	return Of(path, data), err
+}
+
+// ReadBytes is Read for a file whose bytes must stay as they are.
+func ReadBytes(path string, limit int) ([]byte, error) {
 	in, err := os.Open(path)
 	if err != nil {
-		return File{}, err
+		return nil, err
 	}
 	defer in.Close() //nolint:errcheck // read-only
 	data, err := io.ReadAll(io.LimitReader(in, int64(limit)+1))
 	if len(data) > limit {
-		return File{}, fmt.Errorf("%s has more than %d bytes, which is the limit", path, limit)
+		return nil, fmt.Errorf("%s has more than %d bytes, which is the limit", path, limit)
 	}
-	return Of(path, data), err
+	return data, err
 }
 
 // Of returns the file with a content.
 func Of(path string, data []byte) File {
 	data, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), data) // damaged UTF-16 gets replacement characters
 	return File{path, data}
+}
+
+var stringOrComment = lazy.Regexp(`"(?:\\.|[^"\\\n])*"|//.*|/\*(?s:.*?)\*/`)
+
+// WithoutComments returns a file of JSON with blanks for its comments, so that everything else keeps its line and column.
+func (f File) WithoutComments() File {
+	blank := func(r rune) rune {
+		if r == '\n' {
+			return r
+		}
+		return ' '
+	}
+	f.Data = stringOrComment().ReplaceAllFunc(f.Data, func(found []byte) []byte {
+		if found[0] == '"' {
+			return found
+		}
+		return bytes.Map(blank, found)
+	})
+	return f
 }
 
 // Value is a JSON value in a file.
