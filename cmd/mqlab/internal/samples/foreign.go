@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/mqlab/mqlab/internal/message"
@@ -78,14 +79,35 @@ func ofManagement(v textfile.Value) (s message.Sample, err error) {
 		return s, v.Get("payload").Errorf(`the payload has only %d of its %d bytes; get it without "truncate", `+
 			`or remove "payload_bytes" after an edit`, len(body), size)
 	}
+	restoreBytes(properties)
 	headers, _ := properties["headers"].(map[string]any)
 	return message.Routed(route, properties, headers, body), nil
+}
+
+// restoreBytes decodes the texts in which the management API spells out binary properties and headers.
+func restoreBytes(fields map[string]any) {
+	for name, value := range fields {
+		switch value := value.(type) {
+		case map[string]any:
+			restoreBytes(value)
+		case string:
+			encoded, isBinary := strings.CutPrefix(value, "Not UTF-8, base64 is: ")
+			if data, err := base64.StdEncoding.DecodeString(encoded); isBinary && err == nil {
+				fields[name] = string(data)
+			}
+		}
+	}
 }
 
 func ofKcat(v textfile.Value) (s message.Sample, _ error) {
 	for _, decoded := range []string{"key_schema_id", "value_schema_id"} {
 		if v.Get(decoded).Raw != nil {
 			return s, v.Errorf("kcat has decoded the message; run it without -s")
+		}
+	}
+	for _, part := range []string{"key", "payload"} {
+		if failure := v.Get(part + "_error"); failure.Raw != nil {
+			return s, failure.Errorf("kcat could not decode the %s, and has left it out; run it without -s", part)
 		}
 	}
 	key, keyErr := bytesOf(v.Get("key"))

@@ -14,7 +14,7 @@ import (
 const (
 	kcat       = `{"topic":"orders","offset":4,"headers":["a","1","a",null],"key":"k","payload":"\u0000` + "\xff\xc3" + `\né"}` + "\n"
 	management = `[{"payload_bytes":2,"exchange":"events","routing_key":"a.b","payload":"AP8=","payload_encoding":"base64",
- "properties":{"message_id":"7","user_id":"app","delivery_mode":2,"headers":{"n":9007199254740993}}}]`
+ "properties":{"message_id":"7","user_id":"app","delivery_mode":2,"headers":{"n":9007199254740993,"x":"Not UTF-8, base64 is: /w=="}}}]`
 	own = "messages:\n  - to: orders\n    headers:\n      - {name: n, value: 3, type: int8}\n    body: x\n"
 )
 
@@ -26,7 +26,7 @@ func TestFormats(t *testing.T) {
 		management: {
 			Route: message.Route{Exchange: "events", RoutingKey: "a.b"}, BodyBase64: "AP8=",
 			Properties: []message.Field{{Name: "delivery-mode", Value: "2"}, {Name: "message-id", Value: "7"}},
-			Headers:    []message.Field{{Name: "n", Value: "9007199254740993", Type: "json"}},
+			Headers:    []message.Field{{Name: "n", Value: "9007199254740993", Type: "json"}, {Name: "x", Value: "/w==", Type: "base64"}},
 		},
 		own: {To: "orders", Body: "x", Headers: []message.Field{{Name: "n", Value: "3", Type: "int8"}}},
 
@@ -47,6 +47,7 @@ func TestMistakesHaveTheirPlace(t *testing.T) {
 		{`{"topic":"t","payload":{"id":1}}`, `f:1:24: "payload" must be a string`},
 		{strings.ToValidUTF8(kcat, "\ufffd"), "has replaced binary bytes"},
 		{strings.Replace(management, ":2,", ":9,", 1), "only 2 of its 9 bytes"},
+		{`{"topic":"t","payload":null,"payload_error":"no schema"}`, "f:1:45: kcat could not decode the payload"},
 		{`{"id": 1}`, "--message @FILE"},
 		{strings.Replace(own, "3", "300", 1), `f:4:10: header "n": "300" is no int8`},
 		{strings.Replace(own, "body: x", "body-base64: a!", 1), "f:5:18: body-base64"},
