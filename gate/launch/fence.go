@@ -27,13 +27,13 @@ type Fence struct {
 	// Sandbox confines every program and helper command, and may be nil. It requires Closed, and a Broker behind this fence.
 	Sandbox Sandbox
 
+	moved movedPorts
+
 	mu      sync.Mutex
 	leads   map[uint16]uint16
 	detours map[uint16]detour // by the port on which the server listens
 	served  map[string]bool   // the addresses that servers have bound
 	own     map[string]bool   // the addresses that programs have bound
-	moved   map[string]bool   // those that programs have asked for, and have got another port instead
-	sought  map[string]bool   // the addresses to which helper commands have connected in a sandbox
 	relays  map[string]bool   // a client may connect to its peer's address again, for example to cancel a query
 	allowed map[string]bool
 	refused map[string]bool
@@ -155,18 +155,12 @@ func (f *Fence) Knows(address string) bool {
 	return f.runs(address) || f.has(&f.allowed, canonical(address)) || f.owns(destinationOf(address))
 }
 
-// Moved reports whether a program has asked to listen at an address, and has got another port. Its own connections
-// follow it there, so only one that came before its listener can have been refused. Those of a helper command do not
-// follow it, so the result is false if a helper has tried the address.
-func (f *Fence) Moved(address string) bool {
-	return f.has(&f.moved, canonical(address)) && !f.has(&f.sought, canonical(address))
-}
-
 // permits reports whether the fence knows a destination.
 func (f *Fence) permits(to tracer.Destination) bool {
 	address := addressOf(to)
 	served := f.Serves(address) || f.Serves(nameOf(to))
-	return served || f.has(&f.allowed, canonical(address)) || f.has(&f.allowed, nameOf(to)) || f.owns(to)
+	allowed := f.has(&f.allowed, canonical(address)) || f.has(&f.allowed, nameOf(to))
+	return served || allowed || f.owns(to) || f.Moved(address)
 }
 
 // owns reports whether the program itself has listened at a destination.

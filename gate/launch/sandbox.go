@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/mock"
@@ -58,6 +59,10 @@ func (s inSandbox) undecided(to tracer.Destination) bool {
 // way leads a refused address to port 0, on which no socket can listen.
 func (s inSandbox) way(address string) string {
 	f := s.fence
+	if port, moved := f.movedTo(address); moved {
+		host, _, _ := net.SplitHostPort(address) // movedTo has read it
+		return net.JoinHostPort(host, strconv.Itoa(int(port)))
+	}
 	if f.Knows(address) {
 		return ""
 	}
@@ -72,7 +77,7 @@ func (s inSandbox) enclose(l *Launcher, t *tracer.Options, i *instance) {
 	f, toBroker, greetsBroker := s.fence, t.Route, t.Greet
 	f.Sandbox.Confine(t)
 	i.relay.Way = f.Way
-	t.Rules.MaySend = f.Knows
+	t.Rules.MaySend, t.Rules.MovedPort = f.Knows, f.moved.running
 	if follow := t.Rules.Follow; follow != nil {
 		t.Rules.Follow = func(server, connection string) *decrypt.Stream {
 			stream, _ := i.streams.LoadOrStore(connection, follow(server, connection))
@@ -117,7 +122,10 @@ func (l *Launcher) maySeekBroker(to tracer.Destination) bool {
 
 func (s inSandbox) route(to tracer.Destination) tracer.Route {
 	f := s.fence
-	switch address := addressOf(to); {
+	address := addressOf(to)
+	switch port, moved := f.movedTo(address); {
+	case moved:
+		return tracer.Route{To: loopback(port), Server: loopback(to.Addr.Port()).String()}
 	case to.Path != "" && f.has(&f.allowed, nameOf(to)):
 		return tracer.Route{Server: nameOf(to)} // as the relay knows it
 	case f.Knows(address), f.has(&f.allowed, nameOf(to)):
@@ -143,11 +151,6 @@ func (s inSandbox) guide(ctx context.Context, t *tracer.Options) (done func()) {
 	if s.enclose(l, t, i); bound != nil {
 		t.Bound = bound
 	}
-	route := t.Route
-	t.Route = func(to tracer.Destination) tracer.Route {
-		s.fence.note(&s.fence.sought, nameOf(to))
-		return route(to)
-	}
 	_ = l.serveMocks(ctx, t, i, Options{})
 	return i.close
 }
@@ -172,7 +175,6 @@ func (s inSandbox) yields(ctx context.Context, port uint16) bool {
 		}
 		_ = conn.Close() // nothing was written
 	}
-	f.note(&f.moved, address)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	delete(f.own, address)

@@ -61,8 +61,7 @@ func (l *loop) listen(c *call) {
 	}
 }
 
-// followBind leads the program's connection to its own listener, and reports whether that
-// listener has got another port.
+// followBind leads the program's connection to a listener, and reports whether that listener has got another port.
 func (l *loop) followBind(c *call, to netip.AddrPort, b []byte) bool {
 	port, moved := l.movedListener(to)
 	if moved {
@@ -71,9 +70,12 @@ func (l *loop) followBind(c *call, to netip.AddrPort, b []byte) bool {
 	return moved
 }
 
-// movedListener returns the port that the program's own listener at an address has got instead.
+// movedListener returns the port that the listener at an address has got instead. The program's own comes first.
 func (l *loop) movedListener(to netip.AddrPort) (port uint16, moved bool) {
 	port, moved = l.moved[to.Port()]
+	if rules := l.options.Rules; !moved && rules != nil && rules.MovedPort != nil {
+		port, moved = rules.MovedPort(to.Port())
+	}
 	local := to.Addr().IsLoopback() || to.Addr().IsUnspecified()
 	return port, moved && local
 }

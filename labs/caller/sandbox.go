@@ -26,6 +26,7 @@ func confineCommand(ctx context.Context, t *tracer.Options, g Guide) (done func(
 	}
 	t.Route = nil
 	done = f.Guide(ctx, t)
+	t.Rules.MovedPort = nil // the guide chooses the instance
 	relay, greet := t.Relay, t.Greet
 	var followed sync.Map // the ports that have led to the service, which may listen on another
 	t.Greet = func(to tracer.Destination, first []byte) bool {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -101,25 +100,13 @@ func whileIdle(ctx context.Context, period time.Duration, grow func()) {
 
 // whyInTurns returns why two worlds could not be kept apart, or "".
 func (t *Test) whyInTurns() string {
-	switch sc := t.Scenario; {
+	switch {
 	case t.SlowBrokers:
 		return "each needs a real broker of its own; --broker simulated is much faster"
-	case len(sc.Test.Reach) > 0:
+	case len(t.Scenario.Test.Reach) > 0:
 		return "they share the servers of --reach"
 	case t.Sandbox.HasFixedPorts():
 		return "a command of --server listens on an address other than " + labs.PortPlaceholder
-	case t.known.Listens && mayCallProgram(sc):
-		return "a probe, a seed or --send may need the program on its usual port"
 	}
 	return ""
-}
-
-func mayCallProgram(sc *labs.Scenario) bool {
-	if slices.ContainsFunc(sc.Parts(), func(part *labs.Scenario) bool { return part.Send != "" }) {
-		return true
-	}
-	return slices.ContainsFunc(slices.Concat(sc.Test.Probes(), sc.Test.Invariants, []string{sc.Seed}), func(text string) bool {
-		p, err := labs.ParseProbe(text)
-		return err == nil && (p.Kind == labs.ProbeCommand || p.Kind == labs.ProbeHTTP)
-	})
 }

@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	neturl "net/url"
+	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -17,8 +19,10 @@ import (
 
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/caller"
+	"github.com/mqlab/mqlab/labs/sender"
 )
 
 // bystander is one of the user's servers, which counts its connections.
@@ -203,7 +207,7 @@ except OSError: pass
 socket.create_server(("127.0.0.1", int(sys.argv[1])))`
 	ports, err := process.FreePorts(1)
 	must(t, err)
-	w, own := openWorld(t, configOf(labs.Test{})), fmt.Sprint("localhost:", ports[0])
+	w := openWorld(t, configOf(labs.Test{}))
 	w.MovesPorts = true
 	p, err := w.Fence.Broker.Start(t.Context(), launch.Options{
 		Command: []string{"/usr/bin/python3", "-c", dialsThenListens, fmt.Sprint(ports[0])}, Output: io.Discard,
@@ -214,7 +218,60 @@ socket.create_server(("127.0.0.1", int(sys.argv[1])))`
 	if got := w.Refused(); len(got) > 0 {
 		t.Errorf("refused %q, which is the program's own port", got)
 	}
-	if _, err := w.try("exec: curl -sS --noproxy '*' " + own); err == nil || !slices.Equal(w.Refused(), []string{own}) {
-		t.Errorf("a helper does not follow the program to its other port, but got %v and the refusals %q", err, w.Refused())
+}
+
+func TestHelpersFollowTheProgramToItsMovedPort(t *testing.T) {
+	theirs, connections := bystander(t, "tcp", "127.0.0.1:0")
+	w := openWorld(t, configOf(labs.Test{}))
+	w.MovesPorts = true
+	start := func(name string) (stop func()) {
+		dir, listening := t.TempDir(), make(chan struct{})
+		must(t, os.WriteFile(dir+"/name", []byte(name), 0o600))
+		p, err := w.Fence.Broker.Start(t.Context(), launch.Options{
+			Command: []string{"/usr/bin/python3", "-m", "http.server", "-d", dir, "--bind", "127.0.0.1", strings.TrimPrefix(theirs, "localhost:")},
+			Output:  io.Discard,
+			Listen:  func(_, _ uint16) { close(listening) },
+		})
+		must(t, err)
+		stop = func() {
+			p.Kill()
+			<-p.Done()
+		}
+		t.Cleanup(stop)
+		select {
+		case <-listening:
+		case <-p.Done():
+			t.Fatal("the program has got no port")
+		}
+		return stop
+	}
+	url := "http://" + theirs + "/name"
+	curl := "curl -fsS --noproxy '*' " + url
+	send, err := sender.Open(t.Context(), wire.NoProtocol(), &neturl.URL{}, nil)
+	must(t, err)
+	t.Cleanup(send.Close)
+	send.Confine(w.Clock(), w.Fence)
+	expect := func(name string) {
+		t.Helper()
+		w.expect(url, name)
+		w.expect("exec: "+curl, name)
+		w.write("exec: " + curl + " | grep " + name)
+		must(t, send.Send(t.Context(), labs.Fixture{Body: []byte(curl + " | grep " + name)}, io.Discard))
+	}
+
+	stopFirst, stopSecond := start("first"), start("second")
+	expect("first")
+	stopFirst()
+	expect("second")
+	stopSecond()
+	for _, text := range []string{url, "exec: " + curl} {
+		if got, err := w.try(text); err == nil {
+			t.Errorf("%s: got %q without a program", text, got)
+		}
+	}
+	start("third")
+	expect("third")
+	if w.network.Setbacks(); len(w.Refused()) > 0 || connections.Load() > 0 {
+		t.Errorf("refused %q, and the user's instance has had %d connections", w.Refused(), connections.Load())
 	}
 }
