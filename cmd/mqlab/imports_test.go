@@ -43,7 +43,8 @@ func allowed() map[string][]string {
 		"mqlab/brokers/wire/PROTOCOL":    {},
 		"mqlab/brokers/standin":          {},
 		"mqlab/brokers/standin/PROTOCOL": {"mqlab/brokers/standin", "mqlab/brokers/internal/simclock", "mqlab/brokers/wire/PROTOCOL"},
-		"mqlab/labs/sender":              {"mqlab/labs", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire"},
+		"mqlab/labs/internal/reuse":      {"mqlab/gate/tracer", "mqlab/internal/confine", "mqlab/internal/operation"},
+		"mqlab/labs/sender":              {"mqlab/labs/internal/reuse", "mqlab/labs", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/gate/tracer", "mqlab/gate/wire"},
 		"mqlab/gate/mock":                {"mqlab/internal/operation", "mqlab/internal/textfile", "mqlab/gate/moment", "mqlab/gate/wire"},
 		"mqlab/labs/propose":             {"mqlab/internal/operation", "mqlab/labs", "mqlab/labs/probe", "mqlab/gate/moment", "mqlab/gate/mock", "mqlab/internal/dotenv", "mqlab/labs/internal/store/connect", "mqlab/labs/internal/store/login", "mqlab/labs/internal/store/sqlitecopy"},
 		"mqlab/labs/survey":              {"mqlab/gate/tracer", "mqlab/labs/internal/topology", "mqlab/labs/internal/sandbox", "mqlab/labs/servers", "mqlab/labs", "mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/wire", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/labs/probe", "mqlab/labs/internal/protect/harm", "mqlab/labs/internal/sent", "mqlab/labs/internal/store"},
@@ -203,6 +204,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/explore/sources": {
 			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/tracer", "mqlab/gate/wire", "mqlab/labs",
 			"mqlab/labs/history", "mqlab/labs/probe", "mqlab/labs/sender", "mqlab/labs/explore/timing", "mqlab/labs/internal/topology",
+			"mqlab/labs/internal/reuse",
 		},
 		"mqlab/labs/explore/ledger/internal/callers": {"mqlab/gate/moment", "mqlab/labs/explore/timing"},
 		"mqlab/labs/explore/ledger/internal/clocks": {
@@ -250,7 +252,7 @@ func allowed() map[string][]string {
 			"mqlab/brokers", "mqlab/brokers/process", "mqlab/gate/launch", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/gate/tracer",
 			"mqlab/gate/wire", "mqlab/labs", "mqlab/labs/caller", "mqlab/labs/evidence", "mqlab/labs/explore/sources",
 			"mqlab/labs/explore/timing", "mqlab/labs/history", "mqlab/labs/internal/agenda", "mqlab/labs/internal/experiment",
-			"mqlab/labs/internal/experiment/judge", "mqlab/labs/internal/inplace", "mqlab/labs/internal/inplace/state",
+			"mqlab/labs/internal/experiment/judge", "mqlab/labs/internal/inplace", "mqlab/labs/internal/inplace/state", "mqlab/labs/internal/reuse",
 			"mqlab/labs/internal/protect/harm", "mqlab/labs/internal/run", "mqlab/labs/internal/run/PART", "mqlab/labs/internal/sandbox",
 			"mqlab/labs/internal/sandbox/quickstart", "mqlab/labs/internal/sent", "mqlab/labs/internal/store/connect",
 			"mqlab/labs/internal/topology", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/source",

@@ -61,6 +61,13 @@ func (t *trust) Trusted() { t.accepted.Store(true) }
 // Distrusted reports whether the latest program has begun TLS handshakes without any success.
 func (l *Launcher) Distrusted() bool { return l.trust.asked.Load() && !l.trust.accepted.Load() }
 
+// Provides reports whether the launcher has written a file for its programs.
+func (l *Launcher) Provides(path string) bool {
+	l.trust.mu.Lock()
+	defer l.trust.mu.Unlock()
+	return l.trust.dir != "" && filepath.Base(filepath.Dir(path)) == filepath.Base(l.trust.dir) // a random name, whatever links lead there
+}
+
 // trusting returns the command and the environment with which a program trusts mqlab's certificates.
 func (l *Launcher) trusting(command, env []string) (_, _ []string, err error) {
 	if err := l.Fence.site().shareAuthority(&l.trust); err != nil {

@@ -3,6 +3,7 @@ package operation
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"strconv"
 	"strings"
 
@@ -127,6 +128,28 @@ func (r *redis) answer(data []byte, facts *round) (size int, err error) {
 	}
 	r.elements = max(0, r.elements-1) + children
 	return size, err
+}
+
+// SplitRedis is a bufio.SplitFunc for the commands or the answers on a connection.
+func SplitRedis(data []byte, atEOF bool) (size int, message []byte, _ error) {
+	for lacking := 1; lacking > 0; lacking-- {
+		n, children, err := redisElement(data[size:])
+		if mayGoOn := !atEOF || len(data) == 0; errors.Is(err, errShort) && mayGoOn {
+			return 0, nil, nil
+		} else if err != nil {
+			return 0, nil, err
+		}
+		size, lacking = size+n, lacking+children
+	}
+	return size, data[:size], nil
+}
+
+var redisAboutItself = lazy.Regexp(`(?i)^(INFO|HELLO)$`)
+
+// AsksAboutRedis reports whether a command asks for a description of the server, which is never the same twice.
+func AsksAboutRedis(command []byte) bool {
+	words, _, _ := redisWords(command) // a garbled command has no words
+	return len(words) > 0 && redisAboutItself().MatchString(words[0])
 }
 
 // redisElement returns the size of an element of RESP2 or RESP3 without its children, and their number.

@@ -16,6 +16,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/experiment"
+	"github.com/mqlab/mqlab/labs/internal/reuse"
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/quickstart"
@@ -57,6 +58,9 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, pool *broke
 	if hide == nil {
 		hide = func(text string) string { return text }
 	}
+	t.sends = &reuse.Memory{Replayed: func() {
+		box.Say("send", "only talks to Redis, so mqlab repeats its requests, with new times and UUIDs")
+	}}
 	x := experiment.Test{
 		Sandbox: &privateWorld{Sandbox: box, test: *t, began: began, shared: shared}, Scenario: &t.Lab.Scenario, First: first,
 		Failed: t.Failed, Budget: agenda.NewBudget(timing.System{}, t.Setup.Choice.Budget, time.Since(t.Began)), Findings: t.Judge,

@@ -21,6 +21,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/reuse"
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/sent"
 	"github.com/mqlab/mqlab/labs/internal/topology"
@@ -54,6 +55,7 @@ type Test struct {
 	earlier  []string // see Engine
 	topology *topology.Memory
 	misses   *misses
+	sends    *reuse.Memory // nil unless the runs send the same numbers
 }
 
 // Run performs the test here or in a container, when no other test uses the source. The results are
@@ -173,6 +175,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 			Waiting:  func() { t.Progress(Progress{Phase: AwaitingGroup}) },
 			Guessed:  t.guessed,
 			Supplier: supplier,
+			Sends:    t.sends,
 		}),
 		SentWord: history.Word(t.Driver.SentWord()),
 		Open: func(ctx context.Context, w wire.Watcher) (_ Launcher, err error) {

@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/reuse"
 	"github.com/mqlab/mqlab/labs/internal/topology"
 )
 
@@ -36,6 +37,8 @@ type Config struct {
 	Guessed func(port uint16)
 	// Supplier knows the routes to the program. It may be nil.
 	Supplier *topology.Supplier
+	// Sends lets mqlab repeat what the command for sending has done in other runs. It requires a sandbox, and may be nil.
+	Sends *reuse.Memory
 }
 
 // OnBroker returns the form of source that suits a broker: a queue, a subscription, offsets,
@@ -69,6 +72,8 @@ type broker struct {
 func (b *broker) address() brokers.Address { return b.Broker.Origin().Address }
 
 func (b *broker) Send(ctx context.Context, p Parcel) error { return b.send(ctx, p, 0) }
+
+func (b *broker) Spared() time.Duration { return b.Sends.Spared() }
 
 func (b *broker) send(ctx context.Context, p Parcel, partition int) error {
 	ctx, cancel := context.WithTimeout(ctx, max(b.Patience, timing.BrokerTimeout))

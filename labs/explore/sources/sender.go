@@ -86,6 +86,8 @@ func (s *sender) execute(ctx context.Context, p Parcel, output io.Writer) (struc
 		return s.command.SendJobLosingAnswer(ctx, p.Fixture, output)
 	case p.LoseConfirm:
 		return s.command.SendLosingConfirm(ctx, p.Fixture, output)
+	case s.Sends != nil && !p.Again: // only the command knows what it does the second time
+		return false, s.command.SendReusing(ctx, p.Fixture, output, s.Sends)
 	}
 	return false, s.command.Send(ctx, p.Fixture, output)
 }

@@ -88,6 +88,12 @@ type Proxy interface {
 	Bury(ctx context.Context) (done string, err error)
 }
 
+// Replayer is a source that can do without the user's command for some messages.
+type Replayer interface {
+	// Spared returns the time that the command takes for the other messages, or 0.
+	Spared() time.Duration
+}
+
 // Creator is a source that the program may expect to exist.
 type Creator interface {
 	Create(ctx context.Context) error

@@ -43,8 +43,13 @@ type Feeder struct {
 	parts    int // see LimitParts
 }
 
-// Took returns the time that the latest message took to send.
-func (f *Feeder) Took() time.Duration { return f.took }
+// Took returns the time that the latest message took to send, or would have taken without a replay.
+func (f *Feeder) Took() time.Duration {
+	if source, replays := f.Source.(sources.Replayer); replays {
+		return max(f.took, source.Spared())
+	}
+	return f.took
+}
 
 // SkipSeeds sends all further messages without their seeds.
 func (f *Feeder) SkipSeeds() { f.unseeded = true }
