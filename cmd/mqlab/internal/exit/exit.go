@@ -3,16 +3,10 @@ package exit
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"os"
-	"os/signal"
 	"slices"
 	"strings"
-	"syscall"
-
-	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/assert"
 )
@@ -106,22 +100,6 @@ func CodeOf(o assert.Outcome) int {
 		return Inconclusive
 	}
 	return Held
-}
-
-// Interruptible wraps a long-running command. The first Ctrl-C cancels the command's context
-// for a clean shutdown, and the second kills mqlab. Other commands exit on the first Ctrl-C.
-func Interruptible(run func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
-	return func(cmd *cobra.Command, args []string) error {
-		ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
-		defer stop()
-		context.AfterFunc(ctx, stop)
-		err := run(ctx, args)
-		if err != nil && ctx.Err() != nil {
-			// "context canceled" means nothing to someone who has pressed Ctrl-C.
-			return With(Interrupted, errors.New(strings.ReplaceAll(err.Error(), context.Canceled.Error(), "interrupted")))
-		}
-		return err
-	}
 }
 
 // Help describes the exit codes. words replaces the meanings of some codes.
