@@ -7,6 +7,9 @@ inputs:
   arguments:
     description: Further arguments of mqlab test, such as --shard 1/4 or --split 1/3.
     default: ""
+  require-safe:
+    description: With true, the job also fails if a test is only PASSED. For a split test, the job that merges fails.
+    default: "false"
   merge:
     description: Runs no test, and merges the reports of the artifacts that match this pattern, such as mqlab-part-*.
     default: ""
@@ -48,8 +51,10 @@ runs:
       shell: bash
       run: |
         mapfile -t reports < <(find mqlab-parts -maxdepth 2 -name report.json)
-        mqlab merge "${reports[@]}" --junit mqlab-report/junit.xml --json mqlab-report/report.json --sarif mqlab-report/mqlab.sarif
+        mqlab merge "${reports[@]}" --require-safe="$REQUIRE_SAFE" --junit mqlab-report/junit.xml --json mqlab-report/report.json --sarif mqlab-report/mqlab.sarif
       working-directory: ${{ inputs.working-directory }}
+      env:
+        REQUIRE_SAFE: ${{ inputs.require-safe }}
     - if: inputs.merge == ''
       shell: bash
       run: bash "$GITHUB_ACTION_PATH/scripts/action.sh" test
@@ -57,6 +62,7 @@ runs:
       env:
         BROKERS: ${{ inputs.brokers }}
         ARGUMENTS: ${{ inputs.arguments }}
+        REQUIRE_SAFE: ${{ inputs.require-safe }}
     - if: always()
       uses: actions/upload-artifact@v7
       with:

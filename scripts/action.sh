@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The steps of action.yml. Usage: scripts/action.sh key|install|test
-# BROKERS and ARGUMENTS hold the action's inputs.
+# BROKERS, ARGUMENTS and REQUIRE_SAFE hold the action's inputs.
 set -euo pipefail
 source=$(cd "$(dirname "$0")/.." && pwd)
 bin=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/bin
@@ -36,6 +36,8 @@ test)
   # xargs splits the arguments at spaces and quotes, and expands nothing.
   words=$(xargs -r printf '%s\n' <<<"$ARGUMENTS") && arguments=()
   [ -z "$words" ] || mapfile -t arguments <<<"$words"
+  # The default must not override the key in mqlab.yaml.
+  [ "${REQUIRE_SAFE:-false}" = false ] || arguments+=(--require-safe="$REQUIRE_SAFE")
   mkdir -p mqlab-report
   MQLAB_BROKER=${MQLAB_BROKER:-native} exec "$bin/mqlab" test --runs mqlab-report/runs \
     --junit mqlab-report/junit.xml --json mqlab-report/report.json --sarif mqlab-report/mqlab.sarif "${arguments[@]}"

@@ -50,6 +50,15 @@ func TestActionPassesArgumentsAndVerdict(t *testing.T) {
 	}
 }
 
+func TestActionRequiresSafeOnlyIfAsked(t *testing.T) {
+	for input, want := range map[string]string{"false": "mqlab.sarif]", "true": "[--require-safe=true]"} {
+		env := []string{"BROKERS=", "ARGUMENTS=", "REQUIRE_SAFE=" + input}
+		if calls, _ := withFake(t, "mqlab", "", env, "scripts/action.sh", "test"); !strings.HasSuffix(calls, want) {
+			t.Errorf("%s: got %s", input, calls)
+		}
+	}
+}
+
 func TestActionsCacheKeyCoversAllCode(t *testing.T) {
 	script, err := os.ReadFile("../../scripts/action.sh")
 	if err != nil {

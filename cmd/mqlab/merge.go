@@ -17,16 +17,18 @@ import (
 
 func (a *app) mergeCommand() *cobra.Command {
 	var f console.Reports
+	var requireSafe bool
 	c := &cobra.Command{Use: "merge REPORT...", Short: "join the JSON reports of shards, or of the parts of a split test",
 		Long: "merge joins the reports that `mqlab test` or `mqlab run` wrote with --shard and --json. The exit code\nis that of the whole run. A missing shard counts as an environment error.\n\n" +
 			"The reports of `mqlab test --split` get the verdict of the whole test, which may be SAFE. merge refuses\nparts with different plans. A missing part counts like a missing shard.\n\n" + exit.Help(nil),
 		Example: "  mqlab merge reports/*.json --junit junit.xml", Args: cobra.MinimumNArgs(1),
-		RunE: func(_ *cobra.Command, files []string) error { return a.merge(files, f) }}
+		RunE: func(_ *cobra.Command, files []string) error { return a.merge(files, f, requireSafe) }}
 	f.Flags(c)
+	c.Flags().BoolVar(&requireSafe, "require-safe", false, "exit with 4 if any test is only PASSED, and not only one that ran with this flag")
 	return c
 }
 
-func (a *app) merge(files []string, f console.Reports) error {
+func (a *app) merge(files []string, f console.Reports, requireSafe bool) error {
 	a.Judges = true
 	if err := f.Check(); err != nil {
 		return err
@@ -43,6 +45,7 @@ func (a *app) merge(files []string, f console.Reports) error {
 			return exit.Usagef("%w", err)
 		}
 		if split && d.Test != nil && len(shards) == 1 {
+			a.RequireSafe(d, requireSafe)
 			return a.Finish(d, f)
 		}
 		all.Add(d)
@@ -56,6 +59,7 @@ func (a *app) merge(files []string, f console.Reports) error {
 	d := report.New(version, all.Exit, all.Runs)
 	d.Tests = all.Tests
 	d.Overview(a.Page(f)) //nolint:errcheck // a.Out records the error
+	a.RequireSafe(d, requireSafe)
 	return a.Finish(d, f)
 }
 

@@ -31,30 +31,31 @@ type Test struct {
 	Seconds     float64        `json:"seconds"`
 	Starts      int            `json:"starts" jsonschema:"how often the program was started"`
 
-	Name       string          `json:"name,omitempty" jsonschema:"from mqlab.yaml, or else the destination"`
-	File       string          `json:"file,omitempty" jsonschema:"the file that defines the test or the program"`
-	Line       int             `json:"line,omitempty"`
-	Partial    bool            `json:"partial,omitempty" jsonschema:"something was left out, tolerated or not compared, so held means PASSED, not SAFE"`
-	Dry        bool            `json:"dry,omitempty" jsonschema:"only the baseline run was asked for"`
-	Hazards    []Hazard        `json:"hazards,omitempty" jsonschema:"the result for each event of production"`
-	Conditions []string        `json:"conditions,omitempty" jsonschema:"the hazards with failures that do not count by default"`
-	Headline   string          `json:"headline,omitempty" jsonschema:"the summary without the verdict and its limits"`
-	LastLine   string          `json:"lastLine,omitempty" jsonschema:"the last line of the text, with at most 100 characters"`
-	Limits     []string        `json:"limits,omitempty" jsonschema:"the lines between the hazards and the last line"`
-	Invocation string          `json:"invocation,omitempty" jsonschema:"mqlab's command line"`
-	Lab        string          `json:"lab,omitempty" jsonschema:"the text of a lab with the test's settings and all faults that struck"`
-	Waited     float64         `json:"waited,omitempty" jsonschema:"seconds that mqlab waited for late work"`
-	Notes      []string        `json:"notes,omitempty" jsonschema:"observations about the program and the set-up"`
-	Guesses    []string        `json:"guesses,omitempty" jsonschema:"conclusions about the program that have shaped the faults and the waits, and may be wrong"`
-	Path       []Point         `json:"path,omitempty" jsonschema:"the crash points of a single message, from its delivery to its ack"`
-	Units      []units.Summary `json:"units,omitempty" jsonschema:"the work for a single message, as mqlab has understood it"`
-	Background []string        `json:"background,omitempty" jsonschema:"what the program does besides that work"`
-	Footprint  []string        `json:"footprint,omitempty" jsonschema:"what a message leaves in the stores without a fault"`
-	Compared   []string        `json:"compared,omitempty" jsonschema:"the tables, keys, files, events and probes on which SAFE or PASSED rests"`
-	Masks      []string        `json:"masks,omitempty" jsonschema:"in the sandbox: what differs between two runs without a fault, and how it is compared"`
-	Changes    []string        `json:"changes,omitempty" jsonschema:"in the sandbox: the places that a message changes"`
-	Skipped    float64         `json:"skipped,omitempty" jsonschema:"the seconds of waited that were skipped"`
-	Part       *Part           `json:"part,omitempty" jsonschema:"set by --split"`
+	Name        string          `json:"name,omitempty" jsonschema:"from mqlab.yaml, or else the destination"`
+	File        string          `json:"file,omitempty" jsonschema:"the file that defines the test or the program"`
+	Line        int             `json:"line,omitempty"`
+	Partial     bool            `json:"partial,omitempty" jsonschema:"something was left out, tolerated or not compared, so held means PASSED, not SAFE"`
+	Dry         bool            `json:"dry,omitempty" jsonschema:"only the baseline run was asked for"`
+	Hazards     []Hazard        `json:"hazards,omitempty" jsonschema:"the result for each event of production"`
+	Conditions  []string        `json:"conditions,omitempty" jsonschema:"the hazards with failures that do not count by default"`
+	Headline    string          `json:"headline,omitempty" jsonschema:"the summary without the verdict and its limits"`
+	LastLine    string          `json:"lastLine,omitempty" jsonschema:"the last line of the text, with at most 100 characters"`
+	Limits      []string        `json:"limits,omitempty" jsonschema:"the lines between the hazards and the last line"`
+	Invocation  string          `json:"invocation,omitempty" jsonschema:"mqlab's command line"`
+	Lab         string          `json:"lab,omitempty" jsonschema:"the text of a lab with the test's settings and all faults that struck"`
+	Waited      float64         `json:"waited,omitempty" jsonschema:"seconds that mqlab waited for late work"`
+	Notes       []string        `json:"notes,omitempty" jsonschema:"observations about the program and the set-up"`
+	Guesses     []string        `json:"guesses,omitempty" jsonschema:"conclusions about the program that have shaped the faults and the waits, and may be wrong"`
+	Path        []Point         `json:"path,omitempty" jsonschema:"the crash points of a single message, from its delivery to its ack"`
+	Units       []units.Summary `json:"units,omitempty" jsonschema:"the work for a single message, as mqlab has understood it"`
+	Background  []string        `json:"background,omitempty" jsonschema:"what the program does besides that work"`
+	Footprint   []string        `json:"footprint,omitempty" jsonschema:"what a message leaves in the stores without a fault"`
+	Compared    []string        `json:"compared,omitempty" jsonschema:"the tables, keys, files, events and probes on which SAFE or PASSED rests"`
+	Masks       []string        `json:"masks,omitempty" jsonschema:"in the sandbox: what differs between two runs without a fault, and how it is compared"`
+	Changes     []string        `json:"changes,omitempty" jsonschema:"in the sandbox: the places that a message changes"`
+	Skipped     float64         `json:"skipped,omitempty" jsonschema:"the seconds of waited that were skipped"`
+	RequireSafe bool            `json:"requireSafe,omitempty" jsonschema:"set by --require-safe, so PASSED has the exit code 4"`
+	Part        *Part           `json:"part,omitempty" jsonschema:"set by --split"`
 }
 
 // NoVerdict begins the summary of a test whose outcome is Failed.
@@ -62,6 +63,16 @@ const NoVerdict = "NO VERDICT: "
 
 // Verdict returns the last line. The report of an earlier release has only the summary.
 func (t *Test) Verdict() string { return cmp.Or(t.LastLine, t.Summary) }
+
+// OnlyPassed returns the tests whose verdict is PASSED. A part of a split test and a dry run have no verdict of their own.
+func (d *Document) OnlyPassed() (tests []Test) {
+	for _, t := range d.tests() {
+		if isWhole := t.Part == nil && !t.Dry; isWhole && t.Outcome == assert.Held && t.Partial {
+			tests = append(tests, t)
+		}
+	}
+	return tests
+}
 
 // Work returns the path of a message, the background and the footprint as lines of text.
 func (t *Test) Work() []string {

@@ -80,6 +80,7 @@ func sumUp(d *report.Document, parts []part) {
 		trials, others = unite(trials, runs[:test.Part.Trials]), unite(others, runs[test.Part.Trials:])
 		addLimits(&h, p.History)
 		whole.Starts, whole.Seconds = whole.Starts+test.Starts, max(whole.Seconds, test.Seconds)
+		whole.RequireSafe = whole.RequireSafe || test.RequireSafe
 		whole.Notes, whole.Guesses = union(whole.Notes, test.Notes), union(whole.Guesses, test.Guesses)
 	}
 	d.Runs, h.Trials = append(trials, others...), make([]history.Trial, len(trials))

@@ -87,7 +87,7 @@ func testExitHelp() string {
 		exit.Held:         "SAFE or PASSED, perhaps with conditions; or the baseline run of --dry has passed",
 		exit.Violated:     "NOT SAFE",
 		exit.Usage:        "invalid usage or an invalid " + ConfigFile + ", or a flag is still to be chosen",
-		exit.Inconclusive: "INCONCLUSIVE: the test has proved nothing, for example because the baseline run failed",
+		exit.Inconclusive: "INCONCLUSIVE: the test has proved nothing, for example because the baseline run failed; or PASSED with --require-safe",
 	}
 	return exit.Help(words)
 }
