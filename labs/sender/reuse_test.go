@@ -221,7 +221,7 @@ func TestACommandThatDepartsFromAReplaySendsNothingTwice(t *testing.T) {
 	w.untilReplayed(code)
 	w.shell("touch flag")
 	_, err := w.try(code)
-	if length := w.shell("redis-cli LLEN jobs"); err == nil || length[0] != "2" {
+	if length := w.shell("redis-cli LLEN jobs"); !strings.Contains(fmt.Sprint(err), "other requests") || length[0] != "2" {
 		t.Errorf("got %v and %s jobs", err, length)
 	}
 }

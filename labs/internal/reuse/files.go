@@ -10,7 +10,7 @@ import (
 // files holds the versions of the files that a command has read.
 type files map[string]version
 
-// version is zero for a file that is out of reach.
+// version is zero for a file that is out of reach, and for a pipe.
 type version struct{ size, modified int64 }
 
 // within is View.Path for a path that has no links, as those of the tracer.
@@ -18,7 +18,7 @@ func within(view confine.View, path string) string { return view.Root + view.Mov
 
 func versionOf(view confine.View, path string) version {
 	info, err := os.Stat(within(view, path))
-	if err != nil {
+	if err != nil || !info.Mode().IsRegular() {
 		return version{}
 	}
 	return version{info.Size(), info.ModTime().UnixNano()}
@@ -44,7 +44,10 @@ func (f files) containing(view confine.View, texts []string) (found []string) {
 	if len(texts) == 0 {
 		return nil
 	}
-	for path := range f {
+	for path, read := range f {
+		if read == (version{}) { // a pipe would block
+			return texts
+		}
 		content, err := os.ReadFile(within(view, path))
 		for _, text := range texts {
 			if err != nil || bytes.Contains(content, []byte(text)) {

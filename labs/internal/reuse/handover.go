@@ -41,16 +41,17 @@ func (r *replay) handOver(ctx context.Context, run func(context.Context, Command
 		})
 	}
 	var serving sync.WaitGroup
-	unserved := errErratic
+	var departed error
+	unconnected := errErratic
 	serving.Go(func() {
 		if conn, err := ln.Accept(); err == nil {
-			unserved = r.serve(newPeer(ctx, conn), began)
+			unconnected, departed = nil, r.serve(newPeer(ctx, conn), began)
 		}
 	})
 	err = run(ctx, c)
 	_ = ln.Close() // the command has ended
 	serving.Wait()
-	return cmp.Or(ctx.Err(), err, unserved)
+	return cmp.Or(ctx.Err(), departed, err, unconnected)
 }
 
 // serve returns when the command has closed its connection.
