@@ -26,7 +26,6 @@ type Knowledge struct {
 	Starts  instance.Knowledge
 	Groups  []wire.Subscription // in which the program reads its topics
 	Loading time.Duration       // how long a start keeps a processor busy
-	Listens bool                // on a port
 
 	// These are known after the survey.
 	Profile     history.Profile
@@ -48,9 +47,7 @@ func (k Knowledge) Surveyed() bool { return k.Ledger != nil }
 // knowledge returns what a closed run has learned.
 func (p *Parts) knowledge() (k Knowledge, err error) {
 	k = Knowledge{First: p.known.First, Setup: *p.Setup, Starts: p.Supervisor.Knowledge(), Loading: p.Supervisor.Loading()}
-	p.Ledger.With(func(r *ledger.Records) {
-		k.Groups, k.Listens = slices.Collect(maps.Keys(r.Contact.Groups)), slices.ContainsFunc(r.Instances, (*ledger.Instance).Listens)
-	})
+	p.Ledger.With(func(r *ledger.Records) { k.Groups = slices.Collect(maps.Keys(r.Contact.Groups)) })
 	if !p.Ledger.HasMessages() {
 		return k, nil
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/stacks"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
@@ -138,7 +137,7 @@ func (l *LineFinder) sample(ctx context.Context, path moment.Line) (found []hist
 			return found, "the program did not finish a message in the extra run that finds them"
 		}
 		line := read.Locked(l.Ledger, func() moment.Line { return slices.Clone(t.Line) })
-		nameOriginals(line, connect.RouteOf(ctx).View())
+		nameOriginals(ctx, line)
 		l.Samples = append(l.Samples, units.Order(units.Attribute(line, l.Profile.Habits)))
 		found, sure = sourcelines.Match(path, l.Samples)
 	}
@@ -146,7 +145,8 @@ func (l *LineFinder) sample(ctx context.Context, path moment.Line) (found []hist
 }
 
 // nameOriginals gives the stacks the paths of the user's own files. Each world without an overlay has another copy of them.
-func nameOriginals(line moment.Line, view confine.View) {
+func nameOriginals(ctx context.Context, line moment.Line) {
+	view := connect.RouteOf(ctx).View()
 	for i := range line {
 		stack := slices.Clone(line[i].Stack)
 		for n := range stack {

@@ -90,9 +90,6 @@ func (i *Instance) Serves() bool {
 
 func (i *Instance) starting() bool { return i.Subscriptions == 0 }
 
-// Listens reports whether the instance has opened a port of its own choice. It needs the lock.
-func (i *Instance) Listens() bool { return len(i.ports) > 0 }
-
 // Frozen reports whether a fault has stopped all threads of the instance. It needs the lock.
 func (i *Instance) Frozen() bool { return i.frozen }
 
