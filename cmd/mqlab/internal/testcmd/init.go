@@ -93,6 +93,8 @@ func (f *testFlags) entry(flags *pflag.FlagSet) string {
 			add(flag.Name, f.probes[0])
 		case repeats:
 			add(flag.Name, list.GetSlice())
+		case flag.Value.Type() == "bool":
+			add(flag.Name, flag.Value.String() == "true")
 		default:
 			add(flag.Name, flag.Value.String())
 		}
