@@ -98,7 +98,8 @@ func (q *queue) run(ctx context.Context) error {
 	defer growing.Wait()
 	defer stop(nil)
 	q.runner = newRunner(q.test, q.agenda, stop)
-	period := max(timing.Promptly, q.test.known.Profile.Startup) // a shorter time may fall between two starts
+	// A shorter time may fall between two starts. A world stays for good, and even an idle program may keep polling.
+	period := max(2*timing.Reaction, q.test.known.Profile.Startup)
 	growing.Go(func() { whileIdle(ctx, period, q.runner.grow) })
 	if err := cmp.Or(q.agenda.Run(ctx), q.agenda.Malformed(ctx)); err != nil {
 		stop(err)
