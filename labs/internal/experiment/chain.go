@@ -52,11 +52,11 @@ func (c *chain) play(ctx context.Context, e *entry) {
 // next implements run.Next.
 func (c *chain) next(ctx context.Context, got run.Recording) (*plan.Fault, wait.Pace) {
 	r, chains := c.runner, &c.runner.chains
-	if !chains.allowed.Load() {
+	if !chains.areAllowed() {
 		return nil, 0
 	}
 	c.links[len(c.links)-1].got = got.LastEpisode()
-	script, shared := r.test.judge.StepwiseScript(c.episodes())
+	script, shared := chains.scriptFor(c.episodes())
 	prefixes, ready := chains.peek(script)
 	length := len(script.Messages())
 	if ready {
@@ -89,8 +89,8 @@ func messagesOf(f plan.Fault) int { return max(1, f.Messages) + f.Meanwhile + 2 
 
 // end passes the remaining links on. A single link needs no reference of chains, but can do with it.
 func (c *chain) end(ctx context.Context) {
-	if chains := &c.runner.chains; chains.allowed.Load() && !c.broken {
-		script, _ := c.runner.test.judge.StepwiseScript(c.episodes())
+	if chains := &c.runner.chains; chains.areAllowed() && !c.broken {
+		script, _ := chains.scriptFor(c.episodes())
 		if _, ready := chains.peek(script); ready || len(c.links) > 1 {
 			c.judge(chains.prefixes(ctx, script))
 		}
@@ -115,7 +115,9 @@ func (c *chain) judge(prefixes judge.Prefixes) {
 			found, equal = nil, false
 		}
 		l.cleared, c.broken = found, !equal
-		c.runner.chains.count(l.entry.hazard(), found != nil)
+		if found != nil || !l.first { // a first link is never wasted
+			c.runner.chains.count(l.entry.hazard(), found != nil)
+		}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"testing"
+	"time"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -66,5 +67,23 @@ func TestChainsChangeNoResult(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestTheReferenceOfChainsCostsLessThanTheySave(t *testing.T) {
+	for _, c := range []struct {
+		start, sending time.Duration
+		supply, want   int
+	}{
+		{0, time.Millisecond, 0, 60},
+		{4 * time.Second, 100 * time.Millisecond, 0, 60},
+		{time.Second, 500 * time.Millisecond, 0, 30},
+		{300 * time.Millisecond, 500 * time.Millisecond, 0, 0},
+		{time.Second, time.Millisecond, 20, 20},
+		{time.Second, time.Millisecond, 1, 0},
+	} {
+		if got := chainLength(30, c.start, c.sending, c.supply); got != c.want {
+			t.Errorf("%+v: got %d", c, got)
+		}
 	}
 }

@@ -1,11 +1,14 @@
 package experiment
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/internal/experiment/judge"
 	"github.com/mqlab/mqlab/labs/internal/run"
@@ -14,9 +17,9 @@ import (
 
 // chains is what the chains of a test share: their references, and their record so far.
 type chains struct {
-	test    *Test
-	allowed atomic.Bool // the test wants chains, and the judge is ready
-	begun   atomic.Bool // a chain has taken a second fault
+	test   *Test
+	length atomic.Int32 // of the reference, in messages; 0 unless the test has chains and the judge is ready
+	begun  atomic.Bool  // a chain has taken a second fault
 
 	played, ready sync.Map // by the key of a script: a function for its prefixes, and those prefixes
 
@@ -24,11 +27,33 @@ type chains struct {
 	credit map[fault.Hazard]int // the faults that chains have cleared, less those that they have not
 }
 
-// wantsChains is false if each fault must have a world of its own. An archive keeps only such runs.
-func (t *Test) wantsChains() bool {
-	setup := &t.known.Setup
-	return !setup.Replay && !setup.Choice.All && t.Archive == nil
+// allow lets the chains begin, unless each fault must have a world of its own. An archive keeps only such runs.
+func (c *chains) allow(k run.Knowledge, faults int) {
+	if !k.Setup.Replay && !k.Setup.Choice.All && c.test.Archive == nil {
+		c.length.Store(int32(chainLength(faults, k.Loading, k.Sending, c.test.Scenario.Supply())))
+	}
 }
+
+// chainLength returns the number of messages in the reference of chains, or 0 if chains would not pay. Each fault can
+// save a start, and the reference may cost half of that. With a slow --send, a message takes about as long as a start.
+func chainLength(faults int, start, sending time.Duration, supply int) int {
+	const least, most = 2 * timing.Several, 10 * timing.Several
+	affordable := int(time.Duration(faults) * start / 2 / max(sending, time.Nanosecond))
+	if sending < timing.Tick { // a start may be too short to measure
+		affordable = most
+	}
+	if length := min(affordable, most, cmp.Or(supply, most)); length >= least {
+		return length
+	}
+	return 0
+}
+
+// scriptFor returns the script of a chain's reference; see judge.Judge.StepwiseScript.
+func (c *chains) scriptFor(episodes []run.Recording) (_ run.Script, shared bool) {
+	return c.test.judge.StepwiseScript(episodes, int(c.length.Load()))
+}
+
+func (c *chains) areAllowed() bool { return c.length.Load() > 0 }
 
 // prefixes plays a reference once. If that fails, it has no prefixes, and the experiments meet any lasting error again.
 func (c *chains) prefixes(ctx context.Context, s run.Script) judge.Prefixes {

@@ -174,7 +174,7 @@ func (r *runner) awaitBaseline() {
 		r.stop(err)
 		return
 	}
-	r.chains.allowed.Store(r.test.wantsChains())
+	r.with(func() { r.chains.allow(r.first.Load().known, r.tally.planned()) })
 }
 
 // mayOutlast waits for an outage, and reports whether a longer one can show more. It cannot if the program has given up

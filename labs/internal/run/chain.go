@@ -60,7 +60,7 @@ func (r *running) extend(ctx context.Context, f *plan.Fault, pace wait.Pace) err
 	rec.Script.Episodes, rec.Script.Pace = append(slices.Clip(rec.Script.Episodes), e), pace
 	rec.Early, rec.Class, rec.Searched = nil, "", Searched{}
 	r.adoptPace()
-	if metErrors := read.Current(r.Ledger).Outage > 0; metErrors { // even an instance that has started meanwhile
+	if r.hasMetLastingTrouble() { // even an instance that has started meanwhile has then had errors
 		if err := r.Waiter.Retire(ctx); err != nil {
 			return err
 		}
@@ -70,6 +70,10 @@ func (r *running) extend(ctx context.Context, f *plan.Fault, pace wait.Pace) err
 		return err
 	}
 	return r.playFault(ctx, e)
+}
+
+func (r *running) hasMetLastingTrouble() bool {
+	return ledger.Read(r.Ledger, func(records *ledger.Records) bool { return records.Current.Outage > 0 || records.Current.Refusals > 0 })
 }
 
 // LastEpisode returns the last episode of a chain as if it were an experiment. Its looks still have the changes of all

@@ -1,12 +1,10 @@
 package judge
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 
-	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/internal/compare"
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
@@ -15,14 +13,11 @@ import (
 // A chain can only clear a fault. Whatever it does not clear gets an experiment of its own, and only that can fail.
 // The functions of this file take a chain as the recordings of its episodes; see run.Recording.LastEpisode.
 
-// chainMessages bounds the messages of a chain.
-const chainMessages = 10 * timing.Several
-
-// StepwiseScript returns the script of a chain's reference; see run.Stepwise. All chains share it, unless a request has
-// failed and left nothing.
-func (j *Judge) StepwiseScript(chain []run.Recording) (_ run.Script, shared bool) {
+// StepwiseScript returns the script of a chain's reference, with some number of messages; see run.Stepwise. All chains share
+// it, unless a request has failed and left nothing.
+func (j *Judge) StepwiseScript(chain []run.Recording, length int) (_ run.Script, shared bool) {
 	var messages []run.Message
-	for i := range min(chainMessages, cmp.Or(j.Supply, chainMessages)) {
+	for i := range length {
 		messages = append(messages, run.Message{Number: fmt.Sprint(j.First + int64(i))})
 	}
 	var void []string
