@@ -24,6 +24,7 @@ jobs:
           - large
           - masks
           - batches
+          - chains
           - arrival
           - blind
           - speed
