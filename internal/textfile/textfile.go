@@ -49,7 +49,7 @@ func Of(path string, data []byte) File {
 	return File{path, data}
 }
 
-var stringOrComment = lazy.Regexp(`"(?:\\.|[^"\\\n])*"|//.*|/\*(?s:.*?)\*/`)
+var stringOrComment = lazy.Regexp(`"(?:\\.|[^"\\\n])*"|//[^\r\n]*|/\*(?s:.*?)\*/`)
 
 // WithoutComments returns a file of JSON with blanks for its comments, so that everything else keeps its line and column.
 func (f File) WithoutComments() File {
