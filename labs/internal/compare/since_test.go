@@ -2,6 +2,8 @@ package compare
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -41,5 +43,21 @@ func TestARepeatedEventDoesNotMakeUpForALaterLoss(t *testing.T) {
 	lost, sent := Stretch{run(3, event, event), run(3, event, event)}, Stretch{run(3, event, event), run(3, event, event, event)}
 	if n.EqualAfter(reference, lost) || !n.EqualAfter(reference, sent) {
 		t.Error("only the episode with an event may equal the reference")
+	}
+}
+
+func TestACapChangesTheShapeOfAMessage(t *testing.T) {
+	for name, format := range map[string]string{
+		"a column": `customers {"key": "7", "orders": %d, "points": %d}`,
+		"a word":   `customers {"key": "7", "summary": "%d orders, %d points"}`,
+		"a row":    "totals {\"key\": \"orders\", \"n\": %d}\ntotals {\"key\": \"points\", \"n\": %d}",
+	} {
+		after := func(orders int) *Changes {
+			return run(1, strings.Split(fmt.Sprintf(format, orders, min(500, 100*orders)), "\n")...)
+		}
+		shape := func(order int) []string { return noNoise().Shape(Stretch{after(order - 1), after(order)}) }
+		if !slices.Equal(shape(2), shape(5)) || slices.Equal(shape(2), shape(6)) {
+			t.Errorf("%s: the shapes are %q, %q at the cap, and %q beyond it", name, shape(2), shape(5), shape(6))
+		}
 	}
 }

@@ -34,8 +34,8 @@ func (j *Judge) StepwiseScript(chain []run.Recording, length int) (_ run.Script,
 // Prefixes holds the state of the stores after each message of a reference, as far as chains can use them.
 type Prefixes []*compare.Changes
 
-// PrefixesOf ends where a message does other work than the second, as when a stock sells out, because a fault would then
-// meet another program than in its own experiment. A program with late work has none, since no look shows all its work.
+// PrefixesOf ends where a message does other work than the second, as when a total reaches its cap, because a fault
+// might then leave no trace. A program with late work has none, since no look shows all its work.
 func (j *Judge) PrefixesOf(stepwise run.Recording) Prefixes {
 	looks := stepwise.Path
 	if stepwise.End() == nil || len(j.usual.Compare(stepwise.Changes(), looks[len(looks)-1], nil)) > 0 {
@@ -46,7 +46,7 @@ func (j *Judge) PrefixesOf(stepwise run.Recording) Prefixes {
 		if i == 0 || m.SeedOnly {
 			continue
 		}
-		work := j.usual.Work(looks[i], looks[i-1])
+		work := j.usual.Shape(compare.Stretch{From: looks[i-1], To: looks[i]})
 		if usual == nil {
 			usual = work
 		}

@@ -19,3 +19,7 @@ cases:
     why: Each start books the order of the latest error again, from an ignored file. The next error would replace that file.
     truth: {verdict: NOT SAFE, hazard: errors, cause: retried, line: 'last_failure.py:15'}
     run: orders --ignore last-failure -- python last_failure.py
+  retry-doubles-capped-points:
+    why: A retry gives twice the points. From the fifth order on, the cap hides that, while the count in the same row goes on.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: total-repeated, line: 'capped_points.py:16'}
+    run: orders -- python capped_points.py
