@@ -199,3 +199,6 @@ retry-mails-whole-batch-fixed:
   inPlace: true
   says: INCONCLUSIVE
   why: The mock's probe shows a job once for each of its mails.
+retry-doubles-capped-points:
+  line: none
+  why: The finding shows the wrong total, but marks none of the steps.
