@@ -119,7 +119,8 @@ func (m *Mappings) add(f textfile.File, bodies string) error {
 			if err != nil {
 				return err
 			}
-			if m.size += len(parsed.body); m.size > mostBodies {
+			m.size += len(parsed.body)
+			if m.size > mostBodies {
 				return item.Errorf("the bodies of a mock may have at most %d bytes in all", mostBodies)
 			}
 			m.all = append(m.all, parsed)

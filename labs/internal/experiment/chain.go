@@ -63,7 +63,8 @@ func (c *chain) next(ctx context.Context, got run.Recording) (*plan.Fault, wait.
 		c.judge(prefixes)
 		length = len(prefixes)
 	}
-	if c.broken || c.links[0].entry.fault.NeedsOwnWorld() || r.test.pool.isNeeded() || !r.mayExtend() {
+	isUsedUp := c.broken || c.links[0].entry.fault.NeedsOwnWorld()
+	if isUsedUp || r.test.pool.isNeeded() || !r.mayExtend() {
 		return nil, 0
 	}
 	e := r.take(ctx, func(e *entry) bool {
@@ -72,7 +73,8 @@ func (c *chain) next(ctx context.Context, got run.Recording) (*plan.Fault, wait.
 	if e == nil {
 		return nil, 0
 	}
-	if chains.begun.Store(true); shared && !ready {
+	chains.begun.Store(true)
+	if shared && !ready {
 		r.running.Go(func() { chains.prefixes(ctx, script) })
 	}
 	c.passOn(ctx, max(1, c.judged))

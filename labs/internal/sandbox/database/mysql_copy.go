@@ -55,7 +55,8 @@ func (*mysql) measure(ctx context.Context, from source) (int64, error) {
 func (m *mysql) learn(ctx context.Context, from source) error {
 	isFirst := m.others == nil
 	names, err := query(ctx, from.probe(), "SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT IN "+mysqlOwn)
-	if m.others = slices.Concat(m.others, slices.Concat(names...)); err != nil || !isFirst {
+	m.others = slices.Concat(m.others, slices.Concat(names...))
+	if err != nil || !isFirst {
 		return err
 	}
 	return m.inherit(ctx, from)
