@@ -1,6 +1,9 @@
 package store
 
-import "cmp"
+import (
+	"cmp"
+	"math"
+)
 
 // LongestValue bounds the characters of a value in the text of a difference.
 const LongestValue = 40
@@ -17,6 +20,15 @@ func Contrast(want, got string) (_, _ string) {
 		want, got = "…"+string(a[from:]), "…"+string(b[from:])
 	}
 	return Shortened(want), Shortened(got)
+}
+
+// IsTotal reports whether two values may be a total that a few messages have changed. A report must show those, even if
+// an older row has the same number. Two phone numbers or account numbers are further apart.
+func IsTotal(want, got string) bool {
+	const largestChange = 1e6
+	a, isAmount := AmountOf(want)
+	b, alsoAmount := AmountOf(got)
+	return isAmount && alsoAmount && math.Abs(a-b) < largestChange
 }
 
 // Shortened cuts a long value.

@@ -15,6 +15,10 @@ import (
 var (
 	// constant matches a word as programs spell their states and types.
 	constant = lazy.Regexp(`^([a-z_]+|[A-Z_]+)$`)
+	// trivial matches the values that say nothing about a row.
+	trivial = lazy.Regexp(`^(?i:null|true|false|.?)$`)
+	// longNumber matches a number that two rows do not share by chance.
+	longNumber = lazy.Regexp(`\d(?:[ ./-]?\d){6,}`)
 	// sqlString also matches a string whose end was cut off.
 	sqlString = lazy.Regexp(`'(?:[^']|'')*('|$)`)
 )
@@ -25,7 +29,8 @@ func placeholder(text string) string {
 	return fmt.Sprintf("<text %d>", int(sum[0])<<8|int(sum[1]))
 }
 
-// Hide replaces the known texts of older rows in a sentence. Constants stay, and so does what the message has too.
+// Hide replaces the known values of older rows in a sentence. A short number, or a word that several rows have, may stand
+// there by chance, and stays. So does what the message has too.
 func (c *Catalog) Hide(text string) string {
 	c.mu.Lock()
 	found := c.find(text)
@@ -34,12 +39,28 @@ func (c *Catalog) Hide(text string) string {
 	var hidden strings.Builder
 	done := 0
 	for _, o := range found {
-		if o.at >= done && c.mayBePrivate(o.Text) {
+		if o.at >= done && c.isTelling(o.Value) {
 			hidden.WriteString(text[done:o.at] + placeholder(o.Text))
 			done = o.at + len(o.Text)
 		}
 	}
 	return hidden.String() + text[done:]
+}
+
+func (c *Catalog) isTelling(v *Value) bool {
+	isRareWord := v.Row != nil && IsText(v.Text)
+	return c.mayBePrivate(v.Text) || (isRareWord || longNumber().MatchString(v.Text)) && !c.inMessage(v.Text)
+}
+
+// mayBeCopied reports whether a whole value is that of an older row, or may be that of a row that was never read.
+func (c *Catalog) mayBeCopied(value string) bool {
+	if trivial().MatchString(value) || c.inMessage(value) || c.ours(value) {
+		return false
+	}
+	value = strings.TrimFunc(value, separates)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.partial || slices.ContainsFunc(c.values[word().FindString(value)], func(v *Value) bool { return v.Text == value })
 }
 
 func (c *Catalog) mayBePrivate(text string) bool {
@@ -54,11 +75,10 @@ func (c *Catalog) inMessage(text string) bool {
 	return strings.Contains(moment.General(strings.ReplaceAll(c.message, labs.Placeholder, "0")), general)
 }
 
-// HideValue is Hide for a value from a store. A view or a trigger may have copied it from a table that was never
-// read, so in a database with older rows every text is hidden that may be private.
+// HideValue is Hide for a value from a store, which it hides however it looks. A view or a trigger may have copied it
+// from a table that the program never names, so in a database with older rows every text is hidden that may be private.
 func (c *Catalog) HideValue(value string) string {
-	identifies := slices.ContainsFunc(c.Keys(value), func(v *Value) bool { return v.Text == value && IsText(value) })
-	if identifies && !c.inMessage(value) || c.Populated() && c.mayBePrivate(value) {
+	if c.mayBeCopied(value) || c.Populated() && c.mayBePrivate(value) {
 		return placeholder(value)
 	}
 	return c.Hide(value)
@@ -70,6 +90,7 @@ func (c *Catalog) HideMoment(m moment.Moment) moment.Moment {
 	switch {
 	case m.SQL:
 		m.Text = sqlString().ReplaceAllStringFunc(m.Text, c.hideString)
+		m.Text = longNumber().ReplaceAllStringFunc(m.Text, c.Hide)
 	case m.Verb == moment.Send && !m.Rest:
 		m.Text, m.Title = c.hideArguments(m.Text), c.hideArguments(m.Title)
 	default:
@@ -83,7 +104,8 @@ func (c *Catalog) HideMoment(m moment.Moment) moment.Moment {
 
 func (c *Catalog) hideString(quoted string) string {
 	text, cutOff := strings.Trim(quoted, "'"), !strings.HasSuffix(quoted, "'")
-	if unknown := !c.Complete() || cutOff && c.Populated(); unknown && c.mayBePrivate(text) {
+	isUnknown := !c.Complete() || cutOff && c.Populated()
+	if c.mayBeCopied(text) || isUnknown && c.mayBePrivate(text) {
 		return "'" + placeholder(text) + "'"
 	}
 	return c.Hide(quoted)

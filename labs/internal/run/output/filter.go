@@ -21,11 +21,8 @@ func (f Filter) Text(text string) string { return f.Older.Hide(f.Secrets(text)) 
 
 // Value hides a value from a store. Only the name of its column may show that it is a secret.
 func (f Filter) Value(column, value string) string {
-	if !older.IsText(value) {
-		return value
-	}
 	named := column + "=" + value
-	if hidden := f.Secrets(named); hidden != named {
+	if hidden := f.Secrets(named); hidden != named && older.IsText(value) {
 		return strings.TrimPrefix(hidden, column+"=")
 	}
 	return f.Older.HideValue(value)
