@@ -96,9 +96,16 @@ func (f frame) within(code string) bool {
 var (
 	moduleVersion = lazy.Regexp(`@v\d[^/]*`)
 	installed     = lazy.Regexp(`.*/(?:site-packages|dist-packages|node_modules|\.yarn|gems|vendor_ruby|vendor)/([^/]+)`)
+	// incidental also matches the marks of capital letters in Go's module cache.
+	incidental = lazy.Regexp(`^.*/(pkg/mod|vendor)/|@v\d[^/]*|-\d[^/]*$|!`)
 	// builtIn matches generated code, the standard libraries, and the launchers of tools.
 	builtIn = lazy.Regexp(`^[^/]|^$|/lib(64)?/([\w-]+-linux-\w+/)?(python\d|ruby/)|^/usr/share/(nodejs|ruby)/|/bin/[^/.]+$`)
 )
+
+// packageOf returns the name of a library without its version, and without the folder in which it is installed.
+func packageOf(library string) string {
+	return strings.ToLower(incidental().ReplaceAllString(library, ""))
+}
 
 // scripted returns the frame of an interpreted language, in which the path tells whose code it is.
 func scripted(f moment.Frame) frame {

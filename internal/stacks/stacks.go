@@ -6,7 +6,9 @@ package stacks
 
 import (
 	"context"
+	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -72,6 +74,8 @@ type subject struct {
 	process *process
 	runtime func() runtime
 	chooser chooser
+
+	libraries sync.Map // their names, as keys
 }
 
 // NewReader returns a reader. code names the folders and packages of the user's code, and may be empty.
@@ -98,6 +102,18 @@ func (r *Reader) Obstacle() string {
 		}
 	}
 	return ""
+}
+
+// Libraries returns the libraries that have been on a stack while the program was at work, in lower case and without versions.
+func (r *Reader) Libraries() (names []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.subjects {
+		for name := range s.libraries.Range {
+			names = append(names, packageOf(fmt.Sprint(name)))
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
 
 // Close removes the reader's files. The program must have ended.
@@ -151,6 +167,11 @@ func (s *subject) locate(ctx context.Context, w tracer.Write, phase Phase) stack
 	if phase == Starting {
 		s.chooser.noteIdle(now)
 		return nil
+	}
+	for _, f := range slices.Concat(now.own, now.cause, slices.Concat(now.others...)) {
+		if f.library != "" {
+			s.libraries.Store(f.library, true)
+		}
 	}
 	if found := s.chooser.choose(now); found != nil || now.own.hasUser() || now.others == nil {
 		return found

@@ -138,3 +138,15 @@ func TestValueTable(t *testing.T) {
 		}
 	}
 }
+
+func TestPackageOf(t *testing.T) {
+	t.Parallel()
+	for library, want := range map[string]string{
+		"/go/pkg/mod/github.com/!i!b!m/sarama@v1.45.0": "github.com/ibm/sarama", "github.com/twmb/franz-go@v1.18.0/pkg/kgo": "github.com/twmb/franz-go/pkg/kgo",
+		"sidekiq-6.4.1": "sidekiq", "org/springframework/kafka/listener": "org/springframework/kafka/listener",
+	} {
+		if got := packageOf(library); got != want {
+			t.Errorf("%s is called %s, want %s", library, got, want)
+		}
+	}
+}

@@ -27,6 +27,8 @@ type History struct {
 	Path []Point `json:"path,omitempty"`
 	// Sites holds the source lines of Profile.One, as far as they are known.
 	Sites []Site `json:"sites,omitempty"`
+	// Libraries names the libraries on the stacks of those lines, for an advice that names a setting.
+	Libraries []string `json:"libraries,omitempty"`
 	// NoLines says why there are no sites, although a finding needs them.
 	NoLines string `json:"noLines,omitempty"`
 	// Waits divides the time that the engine has waited by its reasons, the longest first.

@@ -127,6 +127,7 @@ func addLimits(whole, part *history.History) {
 	c.Untried, whole.State.Gaps = union(c.Untried, o.Untried), union(whole.State.Gaps, part.State.Gaps)
 	c.Shortened, c.Interrupted = c.Shortened || o.Shortened, c.Interrupted || o.Interrupted
 	c.Obstacle, whole.NoLines = cmp.Or(c.Obstacle, o.Obstacle), cmp.Or(whole.NoLines, part.NoLines)
+	whole.Libraries = union(whole.Libraries, part.Libraries)
 	if o.OverBudget {
 		c.OverBudget, whole.Setup.Choice.Budget = true, part.Setup.Choice.Budget
 	}

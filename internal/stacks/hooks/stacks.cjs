@@ -62,7 +62,8 @@ function capture() {
     const sites = all.filter(placeOf);
     if (!sites.length) return undefined;
     const lines = [...new Set([...sites.map(placeOf), ...callersOfCoroutine(all)])].slice(0, mostLines);
-    return { lines, direct: !sites[0].isAsync(), number: ++captures };
+    const libraries = new Set(all.flatMap((site) => site.getFileName()?.match(/^.*\/node_modules\/[^/]+\//) ?? []));
+    return { lines, libraries, direct: !sites[0].isAsync(), number: ++captures };
   } catch {
     return undefined; // an exception in an async hook would end the program
   } finally {
@@ -89,7 +90,8 @@ asyncHooks.createHook({
 }).enable();
 
 function announce(target, cause) {
-  writeSync(tracer, [`mqlab ${cause?.number ?? captures} ${target}`, ...(cause?.lines ?? [])].join('\n'));
+  const libraries = [...(cause?.libraries ?? [])].map((folder) => `0 ${folder}`); // frames without a line
+  writeSync(tracer, [`mqlab ${cause?.number ?? captures} ${target}`, ...(cause?.lines ?? []), ...libraries].join('\n'));
 }
 
 function wrap(owner, name, around) {

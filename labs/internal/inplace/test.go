@@ -88,6 +88,7 @@ func Run(ctx context.Context, env run.Environment, c Config) (*Result, error) {
 	if baseline.WantsLines(h, x.judge(h)) {
 		if finished {
 			h.Sites, h.NoLines = x.Lines.Find(limited, h.Profile.One)
+			h.Libraries = x.Lines.Libraries
 		} else if limited.Err() != nil && ctx.Err() == nil {
 			h.NoLines = baseline.OutOfBudget
 		}

@@ -110,9 +110,10 @@ func Sample(ctx context.Context, w World, k Knowledge, size int) (Recording, err
 
 // Lines is what FindLines has found so far.
 type Lines struct {
-	Sites   []history.Site
-	WhyNone string
-	Samples []moment.Line
+	Sites     []history.Site
+	Libraries []string
+	WhyNone   string
+	Samples   []moment.Line
 }
 
 // FindLines looks for the source lines of a message's path, and adds its result to that of earlier calls.
@@ -123,7 +124,7 @@ func FindLines(ctx context.Context, w World, k Knowledge, found *Lines) (Recordi
 		}
 		r.Lines.Samples = found.Samples
 		found.Sites, found.WhyNone = r.Lines.Find(ctx, r.Profile.One)
-		found.Samples = r.Lines.Samples
+		found.Samples, found.Libraries = r.Lines.Samples, r.Lines.Libraries
 		return nil
 	})
 }

@@ -42,6 +42,8 @@ type LineFinder struct {
 
 	// Samples holds the lines with stacks so far. With few messages, they come from several runs.
 	Samples []moment.Line
+	// Libraries is a further result of Find; see history.History.
+	Libraries []string
 
 	sent, over atomic.Bool
 }
@@ -102,6 +104,7 @@ func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []histor
 		whyNone = fmt.Sprintf("the extra run that finds them took more than %s; raise --timeout", deadline.Round(time.Second))
 	}
 	l.over.Store(true)
+	l.Libraries = reader.Libraries()
 	l.Supervisor.Terminate(limited, l.Supervisor.Latest())
 	return Quote(ctx, sourcelines.Unwrap(path, found), sourcelines.Tree{Roots: code, Hide: l.Ledger.Hide}), whyNone
 }
@@ -141,7 +144,7 @@ func (l *LineFinder) sample(ctx context.Context, path moment.Line) (found []hist
 		l.Samples = append(l.Samples, units.Order(units.Attribute(line, l.Profile.Habits)))
 		found, sure = sourcelines.Match(path, l.Samples)
 	}
-	return found, "no write has come from a line of your code in Go, Java, Python, Ruby or Node; if that is the language, name the code with --code"
+	return found, "mqlab finds lines only in Go, Java, Python, Ruby and Node; if you use one of those, name your folder or package with --code"
 }
 
 // nameOriginals gives the stacks the paths of the user's own files. Each world without an overlay has another copy of them.
