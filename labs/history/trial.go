@@ -182,6 +182,8 @@ type Timeline struct {
 	Recovery  moment.Line `json:"recovery,omitempty"`
 	Followed  bool        `json:"followed,omitempty"`
 	Exception string      `json:"exception,omitempty"`
+	// Endless is set if Recovery has only the beginning of what a stuck program kept doing.
+	Endless bool `json:"endless,omitempty"`
 }
 
 // Step returns the name of an instance in the logs of the trial.

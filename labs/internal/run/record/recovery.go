@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -24,7 +25,11 @@ func (rec *Recorder) AddRecovery(h *history.History, trial int) {
 	}
 	rec.Ledger.With(func(r *ledger.Records) {
 		t, timeline := r.Trials[trial], &h.Trials[trial].Timeline
-		if before, after := rec.workOf(t); len(before)+len(after) <= longestWork {
+		before, after := rec.workOf(t)
+		if room := longestWork - len(before); t.Stall != nil && room > 0 && len(after) > room { // the rest only repeats itself
+			after, timeline.Endless = after[:room], true
+		}
+		if len(before)+len(after) <= longestWork {
 			timeline.Work, timeline.Recovery, timeline.Followed = before, after, true
 		}
 		timeline.Exception = new(launch.Tail(rec.Hide.Text(exceptionOf(t, r.Trials[0])))).Lines(1)
@@ -37,7 +42,18 @@ func (rec *Recorder) workOf(t *ledger.Trial) (before, after moment.Line) {
 	if t.StruckBefore() && len(t.Line) > 0 {
 		struck, twin = len(t.Line)-1, t.HeldAt()
 	}
-	for i, m := range units.Attribute(slices.Concat(t.Line, t.Recovery), rec.Profile.Habits) {
+	line := slices.Concat(t.Line, t.Recovery)
+	for i, m := range line { // the fault may harm an earlier message, whose steps must then not pass for background
+		line[i].Own = m.Own || m.About != nil && m.Changes()
+	}
+	journals := map[int]*units.Journal{} // of the instances that have started since the strike
+	for i, m := range units.Attribute(line, rec.Profile.Habits) {
+		if isRestarted := t.Timeline.Restart > 0 && m.Instance >= t.Timeline.Restart; isRestarted && units.InSQLite(m) {
+			journals[m.Instance] = cmp.Or(journals[m.Instance], new(units.Journal))
+			if journals[m.Instance].RollsBack(m) && i != struck {
+				continue
+			}
+		}
 		if i == twin || i != struck && !steps.Noteworthy(m) {
 			continue
 		}

@@ -12,13 +12,13 @@ import (
 // The first starting changes belong to the instance's start.
 func Unusual(l moment.Line, starting int, atStart, perMessage map[string]int, habitual func(moment.Moment) bool) (points []int) {
 	lasting, unusual := map[int]bool{}, map[int]bool{}
-	var j journal
+	var j units.Journal
 	for seen, i := range where(l, moment.Moment.Changes) {
 		m, usual := l[i], perMessage
 		if seen < starting {
 			usual = atStart
 		}
-		if !j.lasts(m) {
+		if isRollback := j.RollsBack(m); isRollback || m.Provisional {
 			continue
 		}
 		if scratch(m) {
@@ -44,22 +44,6 @@ func withoutCommit(u units.Unit) []int {
 		return u.Positions[:max(1, len(u.Positions)-1)]
 	}
 	return u.Positions
-}
-
-// journal follows SQLite, which ends the rollback of a killed transaction like a commit, but has written no journal.
-type journal struct{ written bool }
-
-// lasts takes each change, and reports whether it is neither a page of an open transaction nor a rollback.
-func (j *journal) lasts(m moment.Moment) bool {
-	if m.Provisional {
-		if m.Verb == "write" && m.Target != m.Database() {
-			j.written = true
-		}
-		return false
-	}
-	rollback := units.InSQLite(m) && !j.written
-	j.written = false
-	return !rollback
 }
 
 // temporary matches the folders whose files have random names and hold no work.
