@@ -12,6 +12,8 @@ type Blame struct {
 	Late     int          `json:"late,omitempty" jsonschema:"the message of a life cycle that has come late, from 1"`
 
 	Family     string `json:"family,omitempty" jsonschema:"the same for the causes that one mistake can have"`
+	Stretch    int    `json:"stretch,omitempty" jsonschema:"numbers the parts of the path in which a crash does harm; a harmless crash lies between two of them"`
+	OffPath    bool   `json:"offPath,omitempty" jsonschema:"the cause is a setting, or code that only a fault makes run"`
 	Repeated   bool   `json:"repeated,omitempty" jsonschema:"a single write is known to have happened too often"`
 	Disordered bool   `json:"disordered,omitempty" jsonschema:"the order of a life cycle's messages has done the damage"`
 	Sides      Sides  `json:"sides,omitempty" jsonschema:"set if no fault lies between the compared runs: references or batch"`

@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,6 +26,7 @@ const (
 // Finding is the result of a fault of `mqlab test`. Every report is written from findings.
 type Finding struct {
 	Fault       string    `json:"fault" jsonschema:"the fault's name"`
+	Description string    `json:"description,omitempty" jsonschema:"what the fault does, in words that may change from release to release"`
 	Hazard      string    `json:"hazard,omitempty" jsonschema:"the event of production for which the fault stands"`
 	How         string    `json:"how,omitempty" jsonschema:"the action, as in a lab's halt"`
 	Where       string    `json:"where,omitempty" jsonschema:"the moment at which the fault struck"`
@@ -79,6 +81,9 @@ func (f *Finding) Fails() bool { return f.Outcome.Failed() && !f.Warning }
 
 // Defective reports whether the finding is a failure that counts, or a condition.
 func (f *Finding) Defective() bool { return f.Fails() || f.Outcome.Failed() && f.Condition != "" }
+
+// Described returns what the fault does. The finding of an earlier release has only its name.
+func (f *Finding) Described() string { return cmp.Or(f.Description, f.Fault) }
 
 // With returns the IDs of the messages that have an outcome.
 func (f *Finding) With(o Outcome) (ids []string) {

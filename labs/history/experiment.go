@@ -17,6 +17,8 @@ type Experiment struct {
 	Earlier []Message `json:"earlier,omitempty"`
 	// Bookkeeping holds the differences where only the handling of an error writes, and the gaps in counters of IDs.
 	Bookkeeping []Difference `json:"bookkeeping,omitempty"`
+	// Further holds the harmful differences that do not decide the outcome, such as a balance that follows from an extra row.
+	Further []Difference `json:"further,omitempty"`
 	// Sporadic is set if the failure did not come again when the fault was repeated.
 	Sporadic bool `json:"sporadic,omitempty"`
 	// Erratic is set if the trial is itself a reference, and lacks work that another reference has.

@@ -54,6 +54,46 @@ func (h *History) DifferencesOf(trial int, f *evidence.Finding) []Difference {
 	return slices.DeleteFunc(all, func(d Difference) bool { return !d.StatedBy(f) })
 }
 
+// DamageOf is DifferencesOf with one difference for each further place that the trial has changed. Missing rows, events
+// and calls come first, then extra ones, and then other values.
+func (h *History) DamageOf(trial int, f *evidence.Finding) []Difference {
+	all, e := h.DifferencesOf(trial, f), h.Trials[trial].Experiment
+	if e == nil || f.ExposedBy != "" || f.Outcome == evidence.Stuck {
+		return all
+	}
+	var further []Difference
+	for _, m := range h.Messages {
+		if m.Trial == trial {
+			further = append(further, m.Differences...)
+		}
+	}
+	for _, m := range e.Earlier {
+		further = append(further, m.Differences...)
+	}
+	for _, d := range append(further, e.Further...) {
+		if !slices.ContainsFunc(all, d.Resembles) {
+			all = append(all, d)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Difference) int { return b.gravity() - a.gravity() })
+	return all
+}
+
+// Resembles reports whether two differences are in the same place and of the same kind.
+func (d Difference) Resembles(other Difference) bool {
+	return d.Place == other.Place && d.gravity() == other.gravity()
+}
+
+func (d Difference) gravity() int {
+	switch {
+	case !d.Whole:
+		return 0
+	case d.Surplus:
+		return 1
+	}
+	return 2
+}
+
 // Sole returns the message at which a trial's fault was aimed, or nil if it had several.
 func (h *History) Sole(trial int) *Message {
 	t := &h.Trials[trial]

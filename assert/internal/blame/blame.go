@@ -29,14 +29,18 @@ type inquiry struct {
 	steps   steps.Comparison // of the subject
 	without []int            // see evidence.Subject
 	race    *evidence.Race
+	points  []crashPoint
 }
 
 // Assign sets the blame of each finding that shows a defect.
 func Assign(h *history.History, findings []evidence.Finding) {
 	path := steps.NewPath(h.Profile.One, h.FramesAt)
+	points := crashPoints(h, findings)
 	for i := range findings {
 		if f := &findings[i]; f.Defective() {
-			f.Blame = newInquiry(h, path, f, h.Exposing(findings, i)).blame()
+			q := newInquiry(h, path, f, h.Exposing(findings, i))
+			q.points = points
+			f.Blame = q.blame()
 		}
 	}
 }
@@ -64,7 +68,7 @@ func newInquiry(h *history.History, path steps.Path, f *evidence.Finding, trial 
 func (q *inquiry) blame() *evidence.Blame {
 	b := q.explainingSteps()
 	b.Family, b.Repeated, b.Disordered = q.family(), q.repeated() != none, q.disordered()
-	b.Sides, b.Subject, b.Race = q.sides(), q.describeSubject(), q.race
+	b.Sides, b.Subject, b.Race, b.Stretch = q.sides(), q.describeSubject(), q.race, q.stretch()
 	return &b
 }
 
@@ -76,8 +80,11 @@ func (q *inquiry) explainingSteps() evidence.Blame {
 	if s := q.impliedStep(); s != nil {
 		return alone(s)
 	}
+	if b, found := q.earlyRemoval(); found {
+		return b
+	}
 	if q.outsideThePath() {
-		return evidence.Blame{}
+		return evidence.Blame{OffPath: true}
 	}
 	if b, found := q.unguardedCheck(); found {
 		return b
@@ -96,6 +103,9 @@ func (q *inquiry) withConsequence(b evidence.Blame) evidence.Blame {
 	if ack := step(q.Only(moment.Moment.Settles), evidence.RoleDoneAnyway); ack != nil && q.causeIs("acked-at-stop") {
 		b.Suspects = slices.Insert(b.Suspects, 0, *ack)
 		return with(b, ack)
+	}
+	if isDone := q.steps.Own != nil && q.steps.Missing() == nil; isDone && q.causeIs("circles") {
+		return q.withMissingAck(b)
 	}
 	if at := q.repeated(); at != none {
 		again := q.operation(at, evidence.RoleRanAgain)
@@ -118,6 +128,16 @@ func (q *inquiry) withConsequence(b evidence.Blame) evidence.Blame {
 		b.Suspects = present(missing)
 	}
 	return with(b, missing)
+}
+
+// withMissingAck blames the ack that a finished message never gets.
+func (q *inquiry) withMissingAck(b evidence.Blame) evidence.Blame {
+	ack := step(q.ackOf(0), evidence.RoleMissing)
+	if ack == nil {
+		return b
+	}
+	b.Suspects = slices.Insert(b.Suspects, 0, *ack)
+	return with(b, ack)
 }
 
 // sides says which two runs a finding compares, if both are experiments without a fault.

@@ -5,6 +5,7 @@ import (
 	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // This file finds the place of a fault in the path.
@@ -67,18 +68,11 @@ func (q *inquiry) planned() int {
 	if q.trial.Again != "" { // the last strike came during the recovery
 		return none
 	}
-	reached := f.Halt.Place().Finder()
-	for at, m := range q.One {
-		m, possible := q.kind.Counts(m)
-		switch {
-		case !possible, m.Part < f.Part-1, !reached(m):
-			continue
-		case f.Halt.After != "":
-			return q.neighbour(at, 1)
-		}
-		return at
+	at := history.PlannedAt(q.One, f)
+	if at != none && f.Halt.After != "" {
+		return q.neighbour(at, 1)
 	}
-	return none
+	return at
 }
 
 // previous returns the step that had taken effect when the fault came. A held step may have been overtaken.
@@ -114,11 +108,19 @@ func (q *inquiry) overtaker(held int) int {
 
 // ackBeside returns the ack of the message to which a position belongs, unless that is the position itself.
 func (q *inquiry) ackBeside(at int) int {
-	ack := q.Only(func(m moment.Moment) bool { return m.Settles() && m.Part == q.One[at].Part })
+	ack := q.ackOf(q.One[at].Part)
 	if ack == at {
 		return none
 	}
 	return ack
+}
+
+// ackOf returns the ack of a message of the life cycle, from 0. That of a job is its last request to the queue.
+func (q *inquiry) ackOf(part int) int {
+	if last := len(q.One) - 1; last >= 0 && q.One[last].Chore && q.One[last].Part == part {
+		return last
+	}
+	return q.Only(func(m moment.Moment) bool { return m.Settles() && m.Part == part })
 }
 
 // lastBeforeFault returns the position of the step after which the fault has struck.

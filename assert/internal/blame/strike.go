@@ -49,6 +49,8 @@ func (q *inquiry) stop(at int) evidence.Blame {
 		slices.Reverse(b.Suspects)
 	case b.Before == nil: // nothing had happened yet that could be at fault
 		b.Suspects = nil
+	case q.One[b.Before.At].Chore: // the work is not to blame for the early ack of a job queue's library
+		b.Suspects = b.Suspects[:1]
 	}
 	return b
 }

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -50,14 +51,29 @@ func fitAdvice(h *history.History, findings []finding) []evidence.Finding {
 		case a.remedy == checkDuplicates && checks:
 			text = "the program recognizes a finished message after a crash just before the ack, but not after this fault; " +
 				"record the message in the same atomic step as the work, or make the work idempotent"
+		case f.Cause == neverReturned.word && wasStillKept(h, all, trial):
+			text = "the queue still has the job at an earlier step; remove or acknowledge it only after its work is committed"
 		case a.remedy == asItIs:
 			text = a.usual
 		default:
 			text = remedyFor(h, trial, f).fit(a)
 		}
+		if trial >= 0 && f.Outcome.Failed() {
+			text = cmp.Or(settingFor(h, trial, f), text)
+		}
 		f.Advice = a.withFlags(text)
 	}
 	return all
+}
+
+// wasStillKept reports whether a crash at an earlier step of the path than that of a trial has been harmless.
+func wasStillKept(h *history.History, findings []evidence.Finding, trial int) bool {
+	for i, t := range h.Trials {
+		if t.Point > 0 && t.Point < h.Trials[trial].Point && findings[i].Outcome == evidence.Once {
+			return true
+		}
+	}
+	return false
 }
 
 // adviseOnWorkers names the platform's setting if only a signal to the child processes causes an outcome.

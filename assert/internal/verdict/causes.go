@@ -268,7 +268,7 @@ var (
 	uncommitted = &cause{
 		word:    "uncommitted",
 		outcome: evidence.Duplicated,
-		reason:  "done before this fault but not committed, so handled %s times",
+		reason:  "it was finished before this fault, but the broker had no ack or offset for it yet, so it was handled %s times",
 		advice:  redone.advice,
 		remedy:  checkDuplicates,
 	}
@@ -388,6 +388,8 @@ var (
 		outcome: evidence.Stuck,
 		reason:  "delivered again and again for %s",
 	}
+	circlesAsDuplicate = circles.with("its work had been stored before the fault, but it came again and again for %s, and was never acknowledged",
+		"acknowledge a message also when you find that it is already stored")
 	poisonEnds    = crashLoop.with("a truncated message ends the program at every start: %s", setAside)
 	poisonCircles = circles.with("a truncated message circles: it was delivered %s times", setAside)
 	poisonBlocks  = hangs.with("after a truncated message, the program has finished no message for %s", setAside)
@@ -443,7 +445,8 @@ var (
 
 		mayBeKept: true,
 	}
-	leased = waiting.with("lost or still leased: %s", "")
+	finishedJobCircles = circlesAsDuplicate.saying("its work is done, but the queue has handed it to the worker %s times")
+	leased             = waiting.with("lost or still leased: %s", "")
 	// unfetched needs a clock that has outlasted every lease, because a leased job may block the next.
 	unfetched = hangs.with("the worker runs, but has not fetched a waiting job within %s", "")
 )

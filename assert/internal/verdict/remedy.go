@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/internal/units"
@@ -77,10 +78,24 @@ func (r remedy) fit(a advice) string {
 		}
 	case publishAgain:
 		if r.neverCameAgain() {
-			return outbox
+			return cmp.Or(r.againstEarlyAck(), outbox)
 		}
 	}
 	return a.usual
+}
+
+// againstEarlyAck is for a handler that publishes after its ack. It returns "" for any other.
+func (r remedy) againstEarlyAck() string {
+	ack := slices.IndexFunc(r.Path, func(s steps.Action) bool { return s.Last().Verb == moment.Ack })
+	if ack < 0 {
+		return ""
+	}
+	for _, s := range slices.Backward(r.Path[ack:]) {
+		if m := s.Last(); m.Verb == moment.Publish && !m.Relayed && m.Part == r.Path[ack].Last().Part {
+			return "move the ack behind the step " + r.Name(s) + ", and wait for the broker's confirm before it"
+		}
+	}
+	return ""
 }
 
 // neverCameAgain reports whether the harmed message is known to have had no redelivery that could repair it.

@@ -15,6 +15,9 @@ func (v *view) finding(i int) finding {
 	v = v.at(i)
 	t := &v.Trials[i]
 	f := finding{Finding: evidence.Finding{Fault: t.Fault.Name, Hazard: string(t.FaultKind().Hazard), Outcome: evidence.Once}}
+	if t.Kind != "" {
+		f.Description = v.Profile.Describe(t.Fault)
+	}
 	if t.NotTried != "" {
 		f.Outcome, f.Reason = evidence.NotTried, t.NotTried
 		return f

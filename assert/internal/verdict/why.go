@@ -83,6 +83,8 @@ func (v *view) whyHarmed(m *history.Message) *diagnosis {
 		return deliveryLimit.detailed(strconv.Itoa(v.Profile.Subscription.DropsAfter))
 	case v.times[m.Number]-v.repeats[m] > 1:
 		return v.whyDuplicated(m)
+	case v.keepsComingBack(m):
+		return finishedJobCircles.detailed(strconv.Itoa(m.Deliveries))
 	case v.stillOwed(m):
 		return waiting.detailed(v.Profile.Source.Name)
 	}

@@ -51,6 +51,19 @@ func (v *view) whyJobLost(m *history.Message) *diagnosis {
 	return d
 }
 
+// keepsComingBack reports whether a finished job has been delivered far more often than any job without a fault. A queue
+// shows no acks, so this is the only sign of a job that never gets one. Trouble that lasts explains many attempts too.
+func (v *view) keepsComingBack(m *history.Message) bool {
+	if !v.Profile.Source.Jobs || !v.once(m) || isMoved(m) || v.trialOf(m).FaultKind().Trouble != 0 {
+		return false
+	}
+	usual := 1
+	for _, other := range v.own[0] {
+		usual = max(usual, other.Deliveries)
+	}
+	return m.Deliveries >= history.ManyAttempts*usual
+}
+
 // mayBeGivenUp reports whether the queue had a reason to take a job for failed.
 func (v *view) mayBeGivenUp(t *history.Trial, m *history.Message) bool {
 	if v.crashedTwice(t) && !v.inTheQueue(t) {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -20,6 +21,9 @@ func (v *view) whyStalled(i int) (_ *diagnosis, unfinished []string) {
 	if bad := v.truncated(i); bad != nil && bad.Deliveries > 0 {
 		return whyPoisoned(s, bad), append([]string{bad.Number}, s.Owed...)
 	}
+	if v.circlesAsDuplicate(i) {
+		return circlesAsDuplicate.detailed(waitedFor(s)), s.Circling
+	}
 	if v.Profile.Source.Jobs {
 		return v.whyWorkerStalled(s), s.Owed
 	}
@@ -28,6 +32,17 @@ func (v *view) whyStalled(i int) (_ *diagnosis, unfinished []string) {
 		return d, s.Circling
 	}
 	return d, s.Owed
+}
+
+// circlesAsDuplicate reports whether a running program keeps getting a message whose steps had all been made before the fault.
+func (v *view) circlesAsDuplicate(trial int) bool {
+	s := v.Trials[trial].Stall
+	if s.CrashLoop != "" || s.Unsubscribed || s.Complaint != "" || len(s.Circling) == 0 {
+		return false
+	}
+	got := v.Run(trial).Compare(s.Circling[0])
+	beforeFault := steps.Comparison{Path: got.Path, Own: got.Finished()}
+	return storedBeforeFault(got) && beforeFault.Missing() == nil
 }
 
 // truncated returns the message that the fault of a trial has truncated, or nil.

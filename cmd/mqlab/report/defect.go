@@ -18,6 +18,10 @@ type Story struct {
 	Exception string        `json:"exception,omitempty" jsonschema:"an error that the program has printed"`
 	Gaps      []string      `json:"gaps,omitempty" jsonschema:"faults that share one of these texts show the same defect"`
 	Family    string        `json:"family,omitempty" jsonschema:"a fault without gaps counts for the first defect of its family"`
+	Stretch   int           `json:"stretch,omitempty" jsonschema:"faults with different numbers show different defects, unless they blame the same line"`
+	Overwrite string        `json:"overwrite,omitempty" jsonschema:"a column that a late message of a life cycle has changed; faults that share it show the same defect"`
+	InLibrary bool          `json:"inLibrary,omitempty" jsonschema:"the fault has struck a step that no line of the user's code makes"`
+	Exposure  string        `json:"exposure,omitempty" jsonschema:"what the fault does"`
 	Intricacy int           `json:"intricacy,omitempty" jsonschema:"the fault with the lowest value is the easiest to follow"`
 
 	Comparison *Comparison `json:"comparison,omitempty" jsonschema:"the steps of the harmed message beside those without the fault, or the two instances of a race"`
@@ -74,7 +78,7 @@ type Defect struct {
 	Others []Defect // the further faults
 }
 
-// Defects returns the defects of a test: the failures with the worst first, and then the conditions.
+// Defects returns the defects of a test: the failures, and then the conditions, each with the worst first.
 func (d *Document) Defects(test string) (defects []Defect) {
 	var all []Defect
 	for _, r := range d.Runs {
@@ -83,17 +87,33 @@ func (d *Document) Defects(test string) (defects []Defect) {
 			all = append(all, Defect{Finding: f, Story: cmp.Or(r.Story, &Story{Title: f.Fault, Family: f.Cause})})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Defect) int { return cmp.Or(a.rank()-b.rank(), a.Intricacy-b.Intricacy) })
+	slices.SortStableFunc(all, func(a, b Defect) int { return cmp.Or(a.rank()-b.rank(), a.Intricacy-b.Intricacy, byGravity(a, b)) })
 	for _, next := range all {
-		known := func(d Defect) bool { return slices.ContainsFunc(d.faults(), next.sameAs) }
+		known := func(d Defect) bool {
+			return !slices.ContainsFunc(d.faults(), next.apartFrom) && slices.ContainsFunc(d.faults(), next.sameAs)
+		}
 		if i := slices.IndexFunc(defects, known); i >= 0 {
 			defects[i].Others = append(defects[i].Others, next)
 		} else {
 			defects = append(defects, next)
 		}
 	}
-	slices.SortStableFunc(defects, func(a, b Defect) int { return assert.Gravity(b.Finding) - assert.Gravity(a.Finding) })
+	slices.SortStableFunc(defects, func(a, b Defect) int { return cmp.Or(a.urgency()-b.urgency(), byGravity(a, b)) })
 	return defects
+}
+
+func byGravity(a, b Defect) int { return assert.Gravity(b.Finding) - assert.Gravity(a.Finding) }
+
+// urgency puts the failures in the user's code first, because the user can mend those, and the conditions last.
+func (d Defect) urgency() int {
+	inUsersCode := func(f Defect) bool { return f.Stretch > 0 && !f.InLibrary }
+	switch {
+	case !d.Fails():
+		return 2
+	case d.InLibrary && !slices.ContainsFunc(d.faults(), inUsersCode):
+		return 1
+	}
+	return 0
 }
 
 // rank puts a failure before a condition, and a fault that shows its gap before one that does not.
@@ -109,10 +129,29 @@ func (d Defect) rank() (rank int) {
 
 func (d Defect) faults() []Defect { return append([]Defect{d}, d.Others...) }
 
+// apartFrom reports whether a harmless crash lies between two faults, and they blame different steps.
+func (d Defect) apartFrom(other Defect) bool {
+	if d.Stretch == 0 || other.Stretch == 0 || d.Stretch == other.Stretch {
+		return false
+	}
+	sameStep := d.Gaps != nil && other.Gaps != nil && d.Gaps[0] == other.Gaps[0]
+	return !sameStep
+}
+
+// sharesGapWith reports whether two faults have struck in the same stretch and blame the same line, whatever their harm.
+func (d Defect) sharesGapWith(other Defect) bool {
+	if d.Place == nil || other.Place == nil {
+		return false
+	}
+	return d.Stretch > 0 && d.Stretch == other.Stretch && d.Place.String() == other.Place.String()
+}
+
 func (d Defect) sameAs(earlier Defect) bool {
 	sameRemedy := d.Advice != "" && d.Advice == earlier.Advice
 	switch {
 	case sameRemedy && !d.Fails() && !earlier.Fails():
+		return true
+	case d.sharesGapWith(earlier), d.Overwrite != "" && d.Overwrite == earlier.Overwrite:
 		return true
 	case d.Gaps == nil, earlier.Gaps == nil:
 		return sameRemedy || d.Family == earlier.Family && d.Outcome == earlier.Outcome

@@ -82,3 +82,35 @@ func TestTheResultLeavesOutOnlyWholeClauses(t *testing.T) {
 		}
 	}
 }
+
+func TestAHarmlessCrashPartsTwoDefects(t *testing.T) {
+	t.Parallel()
+	var d Document
+	add := func(name string, story Story) {
+		story.Family = "never-returned"
+		f := &evidence.Finding{Fault: name, Hazard: name, Outcome: evidence.Lost, Advice: "keep the job"}
+		d.Runs = append(d.Runs, Run{Report: &assert.Report{Finding: f}, Story: &story})
+	}
+	add("fetch", Story{Stretch: 1, InLibrary: true})
+	add("batch", Story{})
+	add("work", Story{Stretch: 2})
+	add("later", Story{Stretch: 2})
+	var got []string
+	for _, defect := range d.Defects("") {
+		got = append(got, defect.foundBy())
+	}
+	if want := "work; and 1 more (later)|fetch; and 1 more (batch)"; strings.Join(got, "|") != want {
+		t.Errorf("the defects are %q, want %q", got, want)
+	}
+}
+
+func TestALateMessageIsOneDefect(t *testing.T) {
+	t.Parallel()
+	var d Document
+	for _, o := range []evidence.Outcome{evidence.Duplicated, evidence.Lost} {
+		d.Runs = append(d.Runs, Run{Report: &assert.Report{Finding: &evidence.Finding{Outcome: o}}, Story: &Story{Overwrite: "orders.status"}})
+	}
+	if got := d.Defects(""); len(got) != 1 || got[0].Outcome != evidence.Lost {
+		t.Errorf("the first of %d defects is %s", len(got), got[0].Word())
+	}
+}

@@ -231,7 +231,7 @@ func (d Defect) advice() (advice string) {
 }
 
 func (d Defect) foundBy() string {
-	text := cmp.Or(d.ExposedBy, d.Fault)
+	text := cmp.Or(d.Exposure, d.ExposedBy, d.Fault)
 	if d.Provisional {
 		text += " (provisional)"
 	}

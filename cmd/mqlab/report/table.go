@@ -130,7 +130,7 @@ func repeatsEvent(f *evidence.Finding) bool {
 func (d *Document) Warning() string {
 	for _, r := range d.Runs {
 		if f := r.Report.Finding; repeatsEvent(f) {
-			return fmt.Sprintf("%s: %s; %s", f.Fault, f.Reason, f.Advice)
+			return fmt.Sprintf("%s: %s; %s", f.Described(), f.Reason, f.Advice)
 		}
 	}
 	return ""
@@ -179,7 +179,7 @@ func (d *Document) Remarks(h Hazard) (lines []string) {
 		if len(lines) == mostRemarks {
 			return append(lines, fmt.Sprintf("and %d more; --verbose shows every fault", len(found)))
 		}
-		name, text, before := found[0].Fault, found[0].Brief(), len(found)
+		name, text, before := found[0].Described(), found[0].Brief(), len(found)
 		found = slices.DeleteFunc(found, func(f *evidence.Finding) bool { return f.Brief() == text })
 		if others := before - len(found) - 1; others > 0 {
 			name += fmt.Sprintf(", and %d more", others)

@@ -129,7 +129,7 @@ type Point struct {
 func (d *Document) Result(i int) string {
 	f := d.Runs[i].Report.Finding
 	if i == 0 && f.Outcome == evidence.Once {
-		return fmt.Sprintf("%d of %[1]d once, %s", len(f.Messages), d.Test.Baseline)
+		return fmt.Sprintf("%d of %[1]d messages handled once; %s", len(f.Messages), d.Test.Baseline)
 	}
 	return f.String()
 }

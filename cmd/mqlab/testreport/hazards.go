@@ -221,7 +221,7 @@ func (t *tally) effectsSoFar() (_ report.Status, text string) {
 	if t.tried == 0 {
 		return report.StatusNotTried, "not tried: " + t.untried[0]
 	}
-	return report.StatusPartlyTried, "checked in only " + faults(t.tried)
+	return report.StatusPartlyTried, fmt.Sprintf("checked only in the %s that the test has tried", faults(t.tried))
 }
 
 // withoutWrites is withoutFaults for a traced program.

@@ -128,7 +128,7 @@ CONDITION  the end of a worker at the write loses a message
 `,
 		"accepted": `
 crashes: 1 of 1 fault failed, tolerated
-    before the ack: tolerated: duplicated: handled 2 times
+    a crash before the ack: tolerated: duplicated: handled 2 times
 `,
 		"dead-letter-after-error": `
 ok: errors, side effects, broker trouble

@@ -124,7 +124,7 @@ func guesses(p *history.Profile) []string {
 // describe returns a text such as `acked one by one, 0.2 s to subscribe`.
 func describe(p *history.Profile) string {
 	r, prefetch := p.Rhythm, p.Subscription.Prefetch
-	mode := fmt.Sprintf("acked, with up to %d in hand", prefetch)
+	mode := fmt.Sprintf("acked, with a prefetch of %d", prefetch)
 	switch {
 	case p.Source.OnlyRequests:
 		return fmt.Sprintf("answered, %.1f s to listen", p.Startup.Seconds())
@@ -143,7 +143,7 @@ func describe(p *history.Profile) string {
 	case prefetch == 1:
 		mode = "acked one by one"
 	case prefetch == 0:
-		mode = "acked, with any number in hand"
+		mode = "acked, without a prefetch limit"
 	}
 	return fmt.Sprintf("%s, %.1f s to subscribe", mode, p.Startup.Seconds())
 }
@@ -177,11 +177,19 @@ func stateNotes(h *history.History) (s sentences) {
 		case gap.Differs:
 			s.add(true, "check %s: %s; if that is harmless, add %s", gap.Place, gap.Why, ignore)
 		default:
-			s.add(true, "%s %s not compared: %s; if that is intended, add %s", gap.Place, was, gap.Why, ignore)
+			s.add(true, "%s %s not compared: %s; if that is intended, add %s", explained(gap.Place), was, gap.Why, ignore)
 		}
 	}
 	s.add(h.State.Exempt != nil && h.Setup.ComparesState(), "the job queue's own records were not compared: %s", strings.Join(h.State.Exempt, ", "))
 	return s
+}
+
+// explained tells the reader that a place such as session:#:cart stands for many keys or files.
+func explained(place string) string {
+	if strings.Contains(place, "#") {
+		return place + " (# stands for any number or ID)"
+	}
+	return place
 }
 
 // stepName names the step of a gap, with its line if that is known.

@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -24,7 +25,7 @@ const harmless = "left every message handled once"
 // score says how far an interrupted test has come.
 func score(passed, tried int) string {
 	if tried == 0 {
-		return "no fault was tried"
+		return "no fault had come to its end"
 	}
 	return fmt.Sprintf("%d of %s %s", passed, faults(tried), harmless)
 }
@@ -103,7 +104,7 @@ func (t *Test) conclude(d *report.Document) {
 		result = "there is no verdict after " + faults(sum.tried) + ", for the reason above"
 	}
 	s := slices.Concat(t.shortcuts(), t.openPlaces())
-	s.add(t.History.NoLines != "", "no source lines: %s", t.History.NoLines)
+	s.add(t.History.NoLines != "" && d.Test.Outcome != assert.Violated, "no source lines: %s", t.History.NoLines)
 	s.add(sum.tolerated > 0, "%d tolerated by --allow or --accept", sum.tolerated)
 	s.add(t.waited() != "", "%s", t.waited())
 	s.add(doubt != "", "no verdict: %s", doubt)
@@ -255,8 +256,11 @@ func (t *Test) openPlaces() (s sentences) {
 // shortcuts says why a test has ended before its last fault.
 func (t *Test) shortcuts() (s sentences) {
 	c, choice, left := &t.History.Course, &t.History.Setup.Choice, map[string]int{}
-	for _, f := range t.Findings {
-		left[f.Reason]++
+	for _, trial := range t.History.Trials {
+		// The progress does not count an extended outage either, because only a shorter one can show that it is needed.
+		if trial.Fault.Halt.Kind() != fault.ExtendedOutage {
+			left[trial.NotTried]++
+		}
 	}
 	s.add(choice.Part.Count > 0, "part %d/%d, for mqlab merge", choice.Part.Index, choice.Part.Count)
 	s.add(c.Interrupted && !c.OverBudget, "interrupted, so the result is provisional")

@@ -160,7 +160,7 @@ func TestAnInterruptBeforeTheFirstFault(t *testing.T) {
 	h := test.History
 	h.Trials, h.Course.Interrupted = h.Trials[:1], true
 	h.Messages = slices.DeleteFunc(h.Messages, func(m history.Message) bool { return m.Trial > 0 })
-	const want = "INCONCLUSIVE: no fault was tried"
+	const want = "INCONCLUSIVE: no fault had come to its end"
 	if got := Judge(h, test.Lab, test.Dir).summary(); !strings.HasPrefix(got, want) || !strings.Contains(got, "interrupted") {
 		t.Errorf("the summary is %q", got)
 	}

@@ -48,6 +48,7 @@ type Changes struct {
 	Tables       Tables
 	Exempt       Tables    // are not compared, but may hold a message that was set aside
 	Numbers      []string  // of the messages, in the order of their sending
+	Bodies       []string  // of the samples among them
 	Began, Ended time.Time // on the program's clock
 	Processes    []int     // the program's process and thread IDs
 	Sessions     []int     // the IDs of its connections to databases

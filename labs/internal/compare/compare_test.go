@@ -71,6 +71,12 @@ func TestCompare(t *testing.T) {
 		"doubled":             {usual: order, got: order + "|" + order, want: "+ orders has 2 entries, not 1"},
 		"not deleted":         {usual: `-sessions {"key":"7"}`, want: "- sessions still has 1 entry that should be gone"},
 		"a total falls twice": {usual: stock + `|stock {"key":"s","left":8}`, got: stock + `|stock {"key":"s","left":7}`, want: "+ stock.left is 7, not 8"},
+		"a second item from a pool": {
+			usual: `-seats {"key":"a"}|-seats {"key":"b"}|seats {"key":"a","for":"$1"}|seats {"key":"b","for":"$2"}`,
+			got: `-seats {"key":"a"}|-seats {"key":"b"}|-seats {"key":"c"}|` +
+				`seats {"key":"a","for":"$1"}|seats {"key":"b","for":"$1"}|seats {"key":"c","for":"$2"}`,
+			want: "+ the message has taken 2 entries of seats, not 1",
+		},
 		"given back twice": {
 			usual: order, onTheWay: stock + `|stock {"key":"s","left":8}`, got: order + "|" + stock + `|stock {"key":"s","left":10}`,
 			want: "+ stock.left is 10, not 9",
@@ -366,7 +372,7 @@ func TestRowOfABinaryEventShowsNoStrayWord(t *testing.T) {
 	n, reference := noNoise(), run(1)
 	n.Message = "\x0a\x05large"
 	reference.Tables.Add(TableID{Name: "events"}, Table{Kind: labs.ProbeSent, After: []store.Row{RowOf([]byte(n.Message))}})
-	if found := n.Compare(reference, run(2), nil); len(found) != 1 || found[0].Want != "" {
+	if found := n.Compare(reference, run(2), nil); len(found) != 1 || found[0].Want != "(1 event)" {
 		t.Errorf("found %+v, want a difference without a row", found)
 	}
 }

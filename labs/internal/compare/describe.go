@@ -93,6 +93,10 @@ func (c *comparison) describeValue(want, got *row, column string) (text, usual, 
 }
 
 func (c *comparison) contrast(want, got *row, column string) (usual, is string) {
+	isAssigned := c.isOfMessage(want.Values[column]) && got.was != nil && got.Values[column] == got.was[column]
+	if store.IsTotal(want.Values[column], got.Values[column]) && !isAssigned {
+		return want.Values[column], got.Values[column]
+	}
 	shown := func(r *row) string {
 		value := r.Values[column]
 		if len(value) > store.LongestValue && want.masked[column] != got.masked[column] { // the cut must not land on the noise
@@ -118,16 +122,33 @@ func (c *comparison) describeRow(r *row) string {
 		case r.owner != "" && strings.Contains(value, r.owner):
 			naming = append(naming, field)
 		case binary: // a stray word says nothing about the event
-		case strings.Contains(c.Message, value):
+		case c.isOfMessage(value):
 			others = append(others, field)
 		}
 	}
 	text := []rune(strings.Join(append(naming, others...), ", "))
 	switch {
 	case len(text) == 0:
-		return ""
+		return "(" + store.Count(1, c.noun(r)) + ")"
 	case len(text) > longestRow:
 		text = append(text[:longestRow], '…')
 	}
 	return "{" + string(text) + "}"
+}
+
+func (c *comparison) noun(r *row) string {
+	switch kind := c.table(r.place).Kind; kind {
+	case labs.ProbeSent:
+		return "event"
+	case labs.ProbeMock:
+		return "request"
+	default:
+		return store.Noun(kind)
+	}
+}
+
+// isOfMessage reports whether the test has sent a value. Samples have no template.
+func (c *comparison) isOfMessage(value string) bool {
+	has := func(body string) bool { return strings.Contains(body, value) }
+	return has(c.Message) || slices.ContainsFunc(c.want.Bodies, has)
 }

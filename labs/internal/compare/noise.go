@@ -106,7 +106,7 @@ func (n Noise) Learn(plain, varied *Changes, v Variation) Noise {
 		m.random = m.kind == anID && m.same == nil && neverRepeat(differing)
 		masks[s] = m
 		if x := differing[0]; m.kind == unstable {
-			n.addGap(s.with(s.column), fmt.Sprintf("it is %s in one run without a fault, and %s in another", n.Hide(s.column, x.plain), n.Hide(s.column, x.varied)))
+			n.addGap(s.with(s.column), n.describeUnstable(s, x))
 		}
 	}
 	maps.Copy(masks, n.masks)
@@ -119,6 +119,14 @@ func (n Noise) Learn(plain, varied *Changes, v Variation) Noise {
 		}
 	}
 	return n
+}
+
+func (n Noise) describeUnstable(s slot, x sample) string {
+	const differs = "it differs between two runs without a fault"
+	if n.Hide(s.column, x.plain) != x.plain || n.Hide(s.column, x.varied) != x.varied { // placeholders would explain nothing
+		return differs
+	}
+	return fmt.Sprintf("%s (%s and %s)", differs, x.plain, x.varied)
 }
 
 func (n *Noise) addGap(place, why string) {

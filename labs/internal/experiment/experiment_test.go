@@ -59,7 +59,7 @@ func TestFailFastAwaitsTheSimplerFaults(t *testing.T) {
 		var failed sync.WaitGroup
 		failed.Go(func() { r.afterFailure(ctx, harder) })
 		synctest.Wait()
-		if why := r.begin(ctx, plan.Fault{}); ctx.Err() != nil || why != history.LeftOutByFailFast {
+		if why := r.begin(ctx, &entry{}); ctx.Err() != nil || why != history.LeftOutByFailFast {
 			t.Errorf("the test has the error %v, and a later fault is not tried because of %q", ctx.Err(), why)
 		}
 		close(simpler.done)

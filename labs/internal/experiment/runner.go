@@ -126,7 +126,7 @@ func (r *runner) take(ctx context.Context, fits func(*entry) bool) *entry {
 		if e == nil {
 			return nil
 		}
-		why := r.begin(ctx, e.fault)
+		why := r.begin(ctx, e)
 		close(e.begun)
 		if why == "" {
 			e.pace = r.test.paces.choose(e.fault, &e.known.Setup)
@@ -230,7 +230,8 @@ func (r *runner) afterFailure(ctx context.Context, failed *entry) {
 }
 
 // begin reports a fault, or returns why it is not tried. A stuck program would cost its whole patience each time.
-func (r *runner) begin(ctx context.Context, f plan.Fault) (notTried string) {
+func (r *runner) begin(ctx context.Context, e *entry) (notTried string) {
+	f := e.fault
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.agenda.HasFailedFast() {
@@ -243,7 +244,7 @@ func (r *runner) begin(ctx context.Context, f plan.Fault) (notTried string) {
 		return ""
 	}
 	r.tally.running = append(r.tally.running, f)
-	r.test.Progress(r.progress(progress.Injecting, f.Name))
+	r.test.Progress(r.progress(progress.Injecting, e.known.Profile.Describe(f.Injection)))
 	return ""
 }
 

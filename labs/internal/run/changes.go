@@ -38,6 +38,9 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 	var queue store.Queue
 	r.Ledger.With(func(records *ledger.Records) {
 		addTraffic(&f.Changes, records)
+		if r.Scenario.Sampled() {
+			f.Bodies = bodiesOf(records)
+		}
 		f.Uncommitted = records.Uncommitted(r.Scenario.Test.Exempts)
 		queue = store.Queue{Server: r.Profile.Jobs.Server, Fetch: records.Queue.Request}
 	})
@@ -71,6 +74,13 @@ func (r *running) addUnlisted(ctx context.Context, o *compare.Changes, queue sto
 			o.Exempt.Add(compare.TableID{Store: t.Store, Name: t.Name}, table)
 		}
 	}
+}
+
+func bodiesOf(r *ledger.Records) (bodies []string) {
+	for _, m := range ledger.MessagesOf(r.Trials) {
+		bodies = append(bodies, string(m.Parcel.Body))
+	}
+	return bodies
 }
 
 func addTraffic(o *compare.Changes, r *ledger.Records) {

@@ -23,7 +23,7 @@ func (d *defect) comparison() *report.Comparison {
 	case d.steps.Own == nil, d.kind.Spoils() && d.finding.Outcome != evidence.Lost, d.repeatsUnseen():
 		return nil
 	}
-	return &report.Comparison{Message: d.subject.ID, Left: "without the fault", Right: "with the fault", Rows: abridged(joined(folded(d.rows())))}
+	return &report.Comparison{Message: d.subject.ID, Left: "without the fault", Right: "with the fault", Rows: abridged(joined(folded(d.rows(), d.trial.Timeline.Endless)))}
 }
 
 // finishedEarlier reports whether the subject belongs to an earlier trial.
@@ -99,6 +99,9 @@ func (d *defect) pathRow(index int) []report.Row {
 	row := report.Row{Place: d.lineAt(s.At), Left: d.label(s)}
 	if slices.ContainsFunc(d.steps.Missing(), func(m steps.Action) bool { return m.At == s.At }) {
 		row.Right, row.Differs = "(left out)", true
+		if d.finishedEarlier() { // it has got this step then
+			row.Right, row.Differs = "(not repeated)", false
+		}
 		if stalled := d.blame.Subject.Stalled; stalled != nil && slices.Contains(s.Positions, *stalled) {
 			row.Right = s.String() + " (stalled)"
 		}

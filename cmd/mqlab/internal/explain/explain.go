@@ -49,7 +49,7 @@ func Stories(h *history.History, findings []evidence.Finding) []*report.Story {
 
 func (d *defect) lookUpTrial() {
 	h := d.history
-	d.trial, d.differences = &h.Trials[d.index], h.DifferencesOf(d.index, d.finding)
+	d.trial, d.differences = &h.Trials[d.index], h.DamageOf(d.index, d.finding)
 	if m := h.Harmed(d.index, d.finding); m != nil {
 		d.victim = *m
 	}
@@ -78,7 +78,10 @@ func (d *defect) message(number string) (found history.Message) {
 func (d *defect) story() *report.Story {
 	s := &report.Story{
 		Title: d.title(), Steps: d.stepsAroundGap(), Comparison: d.comparison(), Diff: d.diff(), Exception: d.exception(),
-		Intricacy: d.trial.Intricacy(), Family: d.blame.Family,
+		Intricacy: d.trial.Intricacy(), Family: d.blame.Family, Stretch: d.blame.Stretch, Overwrite: d.overwrite(),
+	}
+	if d.trial.Kind != "" {
+		s.Exposure = d.history.Profile.Describe(d.trial.Fault)
 	}
 	switch d.blame.Sides {
 	case evidence.SidesReferences:
@@ -86,13 +89,30 @@ func (d *defect) story() *report.Story {
 	case evidence.SidesBatch:
 		s.Sides = "- one by one, + together"
 	}
-	s.Notes = d.notes(s.Comparison)
 	if suspects := d.blame.Suspects; len(suspects) > 0 {
 		located := slices.IndexFunc(suspects, func(s evidence.BlamedStep) bool { return d.markedLine(s) != nil })
 		suspect := suspects[max(0, located)]
 		s.Place, s.Gaps = d.markedLine(suspect), d.gaps(suspect)
 	}
+	s.InLibrary, s.Notes = s.Place == nil && d.struckInLibrary(), d.notes(s)
 	return s
+}
+
+// overwrite returns the first column that has another value after a message of a life cycle has come late, or "".
+func (d *defect) overwrite() string {
+	i := slices.IndexFunc(d.differences, func(other history.Difference) bool { return !other.Whole && !other.Surplus })
+	if i < 0 || slices.IsSorted(d.victim.Sequence) {
+		return ""
+	}
+	return d.differences[i].Place
+}
+
+// struckInLibrary reports whether a crash does harm at a step that has no line, although other steps have theirs.
+func (d *defect) struckInLibrary() bool {
+	if d.blame.Stretch == 0 || d.sites == nil {
+		return false
+	}
+	return d.lineAt(history.PlannedAt(d.One, d.trial.Fault)) == nil
 }
 
 // gaps returns the texts by which a report recognizes the other faults that show the same defect.

@@ -177,7 +177,7 @@ func TestAWrapperGivesWayToItsCaller(t *testing.T) {
 func TestASeriesOfAttemptsIsShownOnce(t *testing.T) {
 	h := historyOf("INSERT INTO paid; ack")
 	recovery := replay(h, "7", 2, 0, 0, 0, 1, 0, 1, 0, 1, 0, 1)
-	const want = `a crash between the write and the ack leaves the program stuck at a:1
+	const want = `a crash between the write and the ack leaves the program stuck at a:2
 a:1|INSERT paid|INSERT paid
 ||crash; the message comes again (3 times)
 a:1||INSERT paid (again)

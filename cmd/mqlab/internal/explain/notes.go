@@ -9,22 +9,41 @@ import (
 	"github.com/mqlab/mqlab/labs/fault"
 )
 
-// notes says whose steps are shown, and names the differences that neither the reason nor the diff has.
-func (d *defect) notes(c *report.Comparison) (notes []string) {
-	if d.showsAnotherMessage(c) {
+// notes says whose steps are shown, names the differences that neither the reason nor the diff has, and explains a
+// missing line.
+func (d *defect) notes(s *report.Story) (notes []string) {
+	if c := s.Comparison; d.showsAnotherMessage(c) {
 		notes = append(notes, fmt.Sprintf("Harmed: %s, which was finished earlier; the steps are those of %s", d.victim.ID, c.Message))
 	}
 	var texts []string
 	for _, other := range d.differences {
-		inDiff := other.Want != "" && other.Got != ""
-		if !inDiff && !other.StatedBy(d.finding) {
+		if other.Want+other.Got == "" && !other.StatedBy(d.finding) {
 			texts = append(texts, other.Text)
 		}
 	}
 	if texts != nil {
 		notes = append(notes, "State: "+strings.Join(texts, "; "))
 	}
+	if s.Place == nil && d.finding.Fails() && d.history.Setup.Lines {
+		notes = append(notes, "No line: "+d.whyNoLine())
+	}
 	return notes
+}
+
+func (d *defect) whyNoLine() string {
+	switch suspects := d.blame.Suspects; {
+	case d.struckAtFetch():
+		return "the cause is the way in which the worker fetches its jobs, and mqlab finds no line for a fetch"
+	case d.blame.OffPath:
+		return "the cause is a setting, or code that runs only after a fault"
+	case d.sites == nil && d.history.NoLines != "":
+		return d.history.NoLines
+	case d.sites == nil:
+		return "mqlab could not follow a message through your code"
+	case len(suspects) > 0:
+		return fmt.Sprintf(`a library makes the step "%s", and no single line of yours waits for it`, d.describe(suspects[0]).Text)
+	}
+	return "the evidence points to no single step of an ordinary message"
 }
 
 // showsAnotherMessage reports whether the columns are about another message than the harmed one.

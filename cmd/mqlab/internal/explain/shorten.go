@@ -10,10 +10,10 @@ import (
 
 // This file shortens the rows of a comparison.
 
-const andSoOn = "and so on, for "
+const andSoOn = "and so on"
 
-// folded shows each series of equal attempts once, with their number.
-func folded(rows []report.Row) (kept []report.Row) {
+// folded shows each series of equal attempts once, with their number. That is unknown if the program never stopped.
+func folded(rows []report.Row, isEndless bool) (kept []report.Row) {
 	for len(rows) > 0 {
 		length, times := series(rows)
 		kept = append(kept, rows[:length]...)
@@ -27,8 +27,10 @@ func folded(rows []report.Row) (kept []report.Row) {
 		}
 		rows = rows[end:]
 		switch last := &kept[len(kept)-1]; {
+		case isEndless:
+			kept = withEvent(kept, andSoOn)
 		case length > 1:
-			kept = withEvent(kept, fmt.Sprintf("%s%d rounds", andSoOn, times))
+			kept = withEvent(kept, fmt.Sprintf("%s, for %d rounds", andSoOn, times))
 		case last.Event != "":
 			last.Event += fmt.Sprintf(" (%d times)", times)
 		default:

@@ -68,6 +68,8 @@ func (d *defect) where() string {
 		return ""
 	case gap == evidence.GapFailure:
 		return " at the " + second
+	case d.struckAtFetch():
+		return " right after the fetch"
 	case first+second == "":
 		return ""
 	case first == "":
@@ -80,11 +82,21 @@ func (d *defect) where() string {
 	return " between the " + first + " and the " + second
 }
 
+// struckAtFetch reports whether a job is lost from the moment at which the worker has fetched it.
+func (d *defect) struckAtFetch() bool {
+	return d.finding.Cause == "never-returned" && d.blame.Stretch == 1
+}
+
 func (d *defect) noun(s *evidence.BlamedStep) string {
 	if s == nil {
 		return ""
 	}
-	return steps.Noun(d.One[d.Head(s.At)])
+	m := d.One[d.Head(s.At)]
+	removesJob := m.Target == d.history.Profile.Jobs.Server && s == d.blame.Before
+	if removesJob && (d.finding.Cause == "never-returned" || d.finding.Cause == "acked-early") {
+		return moment.Ack
+	}
+	return steps.Noun(m)
 }
 
 func plural(noun string) string {

@@ -96,9 +96,9 @@ func (a *Tester) noteProgress(p explore.Progress) {
 		a.Note("warning: the jobs come from %s, which mqlab has not started. The worker takes all jobs there, "+
 			"and the test waits in real time. --server is safer and faster", p.Name)
 	case p.Phase == explore.Suspected:
-		a.Note("  %s: unconfirmed: %s", p.Finding.Fault, p.Finding.Brief())
+		a.Note("  %s: unconfirmed: %s", p.Finding.Described(), p.Finding.Brief())
 	case p.Finding.Fails():
-		a.Note("  %s: %s", p.Finding.Fault, outcomeOf(p))
+		a.Note("  %s: %s", p.Finding.Described(), outcomeOf(p))
 	}
 }
 
@@ -123,7 +123,7 @@ func (l *progressLog) add(p explore.Progress) {
 	case explore.Injected:
 		l.ended++
 		fault := l.latest
-		fault.Phase, fault.Name, fault.Number, fault.Planned = explore.Injecting, p.Finding.Fault, l.ended, max(l.ended, fault.Planned)
+		fault.Phase, fault.Name, fault.Number, fault.Planned = explore.Injecting, p.Finding.Described(), l.ended, max(l.ended, fault.Planned)
 		l.Note("%s: %s", statusOf(fault), outcomeOf(p))
 	case explore.Baseline:
 		if p.Number <= 1 {

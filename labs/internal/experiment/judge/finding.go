@@ -11,8 +11,8 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run"
 )
 
-// mostDifferences bounds the differences that a history keeps of a message, and of a trial.
-const mostDifferences = 4
+// The bounds of the differences that a history keeps: for the reason of a message or a trial, and for the diff alone.
+const mostDifferences, mostFurther = 4, 30
 
 // finding joins the last trial of a run and its comparison.
 func (e *experiment) finding(c comparison) Finding {
@@ -28,7 +28,8 @@ func (e *experiment) finding(c comparison) Finding {
 	if !c.noSteps {
 		t.Blank = e.madeUp()
 	}
-	own := f.share(e.weighed(c, t.FaultKind()), e.suspect(c.differences))
+	differences := e.weighed(c, t.FaultKind())
+	own := f.share(differences, e.suspect(c.differences))
 	for _, m := range e.messages {
 		e.complete(&m, own[m.Number], c.expectation)
 		if m.Trial == index {
@@ -37,7 +38,23 @@ func (e *experiment) finding(c comparison) Finding {
 			t.Experiment.Earlier = append(t.Experiment.Earlier, m)
 		}
 	}
+	t.Experiment.Further = f.further(differences)
 	return f
+}
+
+// further returns a harmful difference for each place that neither a message nor the trial has kept.
+func (f *Finding) further(differences []compare.Difference) (further []history.Difference) {
+	kept := slices.Clone(f.Trial.Totals)
+	for _, m := range slices.Concat(f.Messages, f.Trial.Experiment.Earlier) {
+		kept = append(kept, m.Differences...)
+	}
+	for _, d := range differences {
+		isNew := !slices.ContainsFunc(kept, d.Resembles) && !slices.ContainsFunc(further, d.Resembles)
+		if d.Weight == compare.Harmful && isNew && len(further) < mostFurther {
+			further = append(further, d.Difference)
+		}
+	}
+	return further
 }
 
 // complete gives a message its differences.

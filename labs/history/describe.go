@@ -1,0 +1,185 @@
+package history
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/steps"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/fault"
+)
+
+// Describe says what a fault does, as in "a crash before the second COMMIT". A fault's name is released and cannot
+// change, so reports show this instead. It returns the name if that is a sentence already, or if the path lacks the step.
+func (p *Profile) Describe(f labs.Injection) string {
+	switch f.Halt.Kind() {
+	case fault.Truncate:
+		return "a truncated message among good ones"
+	case fault.AlwaysFail:
+		return "a message that always fails, among good ones"
+	}
+	event, preposition := p.event(f)
+	place := p.place(f, preposition)
+	if event == "" || place == "" {
+		return f.Name
+	}
+	return event + " " + place + circumstances(f)
+}
+
+// event names what happens, and the word that joins it to a step.
+func (p *Profile) event(f labs.Injection) (event, preposition string) {
+	switch f.Halt.Kind() {
+	case fault.Kill:
+		if f.Halt.Stall {
+			return "a stall and a crash", "at"
+		}
+		return "a crash", "before"
+	case fault.KillWorker:
+		return "a crash of the child process", "before"
+	case fault.Cut:
+		return "a broken connection", "before"
+	case fault.Pause:
+		return "a second instance while the first is held", "before"
+	case fault.Overrun:
+		return "a long pause", "before"
+	case fault.FailWrite:
+		return "an error", "at"
+	case fault.Deadlock:
+		return "a deadlock", "at"
+	case fault.Alarm:
+		return "a timeout", "at"
+	case fault.Unavailable:
+		return "a 503", "for"
+	case fault.LoseAnswer:
+		return "a lost answer", "to"
+	case fault.NeverAnswer:
+		return "no answer", "to"
+	case fault.Refuse:
+		return "the broker's refusal", "of"
+	case fault.DropConfirm:
+		return "a lost confirm", "of"
+	}
+	return "", ""
+}
+
+// place says where a fault strikes, or returns "".
+func (p *Profile) place(f labs.Injection, preposition string) string {
+	halt := f.Halt
+	switch {
+	case halt.Starting:
+		return ""
+	case halt.Fetching:
+		return "while the worker fetches the job"
+	case halt.Acked:
+		return "at a write that follows its message's ack"
+	case halt.Before == moment.Delivery:
+		return "as a message arrives"
+	case halt.After != "":
+		preposition = "after"
+	}
+	line := p.One
+	if f.Messages > 1 {
+		line = p.Many
+	}
+	at := PlannedAt(line, f)
+	if at == steps.None {
+		return ""
+	}
+	return preposition + " " + nameOfStep(line, at)
+}
+
+// PlannedAt returns the position in a line of the moment at which a fault is aimed, or -1.
+func PlannedAt(line moment.Line, f labs.Injection) int {
+	reached := f.Halt.Place().Finder()
+	for at, m := range line {
+		m, possible := f.Halt.Kind().Counts(m)
+		if possible && m.Part >= f.Part-1 && reached(m) {
+			return at
+		}
+	}
+	return steps.None
+}
+
+// nameOfStep returns a text such as `the second COMMIT`. The single writes of SQLite mean nothing to a user, so their
+// transaction stands for them.
+func nameOfStep(line moment.Line, at int) string {
+	m := line[at]
+	nth := func(alike func(moment.Moment) bool) string { return "the " + ordinal(line, at, alike) }
+	commits := func(o moment.Moment) bool { return o.Commits() && !o.Redis }
+	sameText := func(o moment.Moment) bool { return !o.Rest && textOf(o) == textOf(m) }
+	switch {
+	case commits(m):
+		return nth(commits) + "COMMIT"
+	case units.InSQLite(m):
+		return nth(commits) + "transaction"
+	case !m.Works():
+		return nth(sameText) + m.Verb
+	case steps.StoreOf(m) == steps.Mail:
+		return nth(sameText) + "mail"
+	case m.Verb == moment.Publish:
+		return nth(sameText) + "publish to " + moment.General(m.Target)
+	}
+	return fmt.Sprintf(`%sstep "%s"`, nth(sameText), textOf(m))
+}
+
+func textOf(m moment.Moment) string {
+	if !m.Works() {
+		return m.Verb
+	}
+	return cmp.Or(m.Operation, steps.Describe(moment.Line{m}))
+}
+
+// ordinal counts the moments of a kind up to the first one from a position on, as in "second ". It returns "" if the
+// line has only one.
+func ordinal(line moment.Line, at int, alike func(moment.Moment) bool) string {
+	count := func(l moment.Line) int {
+		return len(slices.DeleteFunc(slices.Clone(l), func(m moment.Moment) bool { return m.Background || !alike(m) }))
+	}
+	words := []string{"first", "second", "third", "fourth", "fifth", "sixth", "seventh", "eighth", "ninth", "tenth"}
+	switch earlier := count(line[:at]); {
+	case count(line) < 2:
+		return ""
+	case earlier < len(words):
+		return words[earlier] + " "
+	default:
+		return withSuffix(earlier+1) + " "
+	}
+}
+
+// withSuffix returns a text such as 21st.
+func withSuffix(n int) string {
+	suffix := map[int]string{1: "st", 2: "nd", 3: "rd"}[n%10]
+	if isTeen := n%100/10 == 1; isTeen || suffix == "" {
+		suffix = "th"
+	}
+	return fmt.Sprint(n, suffix)
+}
+
+// circumstances completes the description of a fault.
+func circumstances(f labs.Injection) (text string) {
+	if f.Part > 1 {
+		text += fmt.Sprintf(" of message %d", f.Part)
+	}
+	switch {
+	case f.Every > 0:
+		text += ", in steady traffic"
+	case f.Messages > 1:
+		text += fmt.Sprintf(", with %d messages at once", f.Messages)
+	}
+	switch {
+	case f.NewGroup:
+		text += ", in a new consumer group"
+	case f.Fresh && f.Messages > 1:
+		text += ", in a new instance"
+	}
+	if f.Halt.SlowPublish {
+		text += ", while a publish is slow"
+	}
+	if f.Then.Before != "" {
+		text += ", and another during the recovery"
+	}
+	return text
+}
