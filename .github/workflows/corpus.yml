@@ -25,6 +25,7 @@ jobs:
           - masks
           - batches
           - chains
+          - findings
           - arrival
           - blind
           - speed

@@ -14,6 +14,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/labs/explore"
 	"github.com/mqlab/mqlab/labs/history"
@@ -119,31 +120,39 @@ func readRecording(testdata, name string) ([]byte, error) {
 	return unpacker.DecodeAll(packed, nil)
 }
 
-// judgeAgain compares the runs of a recording by the present rules, and returns the result and what --verbose prints.
-// The recorded faults stand for the whole test, so that only their evidence can rule out SAFE.
+// judgeAgain returns the result of a recording, and what --verbose prints.
 func judgeAgain(text []byte) (_ result, printed []byte, _ error) {
-	var r recording
-	var saved history.History
-	if err := json.Unmarshal(text, &r); err != nil {
-		return result{}, nil, fmt.Errorf("read the recording: %w", err)
-	}
-	if err := json.Unmarshal(r.History, &saved); err != nil {
-		return result{}, nil, fmt.Errorf("read the recorded history: %w", err)
-	}
-	h, err := explore.JudgeAgain(&saved, bytes.NewReader(r.Runs), assert.Findings)
+	_, d, err := reportOf(text)
 	if err != nil {
 		return result{}, nil, err
 	}
-	h.Setup.Choice.Only, h.Course.Untried = nil, nil
-	test, err := testreport.Open(h, "runs")
-	if err != nil {
-		return result{}, nil, err
-	}
-	d := test.Document(test.Runs(), exit.CodeOf)
 	var page bytes.Buffer
 	for _, note := range d.Test.Notes {
 		fmt.Fprintln(&page, note)
 	}
 	err = d.TableFor(&page, pageWidth)
 	return resultOf(verdicts[d.Exit], d), page.Bytes(), err
+}
+
+// reportOf compares the runs of a recording by the present rules. The recorded faults stand for the whole test, so that
+// only their evidence can rule out SAFE.
+func reportOf(text []byte) (*history.History, *report.Document, error) {
+	var r recording
+	var saved history.History
+	if err := json.Unmarshal(text, &r); err != nil {
+		return nil, nil, fmt.Errorf("read the recording: %w", err)
+	}
+	if err := json.Unmarshal(r.History, &saved); err != nil {
+		return nil, nil, fmt.Errorf("read the recorded history: %w", err)
+	}
+	h, err := explore.JudgeAgain(&saved, bytes.NewReader(r.Runs), assert.Findings)
+	if err != nil {
+		return nil, nil, err
+	}
+	h.Setup.Choice.Only, h.Course.Untried = nil, nil
+	test, err := testreport.Open(h, "runs")
+	if err != nil {
+		return nil, nil, err
+	}
+	return h, test.Document(test.Runs(), exit.CodeOf), nil
 }

@@ -54,6 +54,7 @@ func checkRecording(t *testing.T, c testCase) {
 	if status, remark := compare(c.in(true), said); status.fails() {
 		t.Errorf("%s: mqlab says %s; %s", status, said, remark)
 	}
+	checkStatements(t, text)
 	page := recordingPath("testdata", c.name, ".txt")
 	if *update {
 		err = os.WriteFile(page, printed, 0o644)
