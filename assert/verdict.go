@@ -55,3 +55,8 @@ func RefusedPort(port uint16) string { return verdict.RefusedPort(port) }
 
 // Waited describes the longest wait for a job.
 func Waited(c history.Clock) string { return verdict.Waited(c) }
+
+// Topics returns the entries of the manual's page "Why not SAFE?" that apply to a test.
+func Topics(h *history.History, findings []evidence.Finding) []string {
+	return verdict.Topics(h, findings)
+}

@@ -36,6 +36,7 @@ type Finding struct {
 	Tolerated   string    `json:"tolerated,omitempty" jsonschema:"the flag that has made a failure a warning: --allow or --accept"`
 	Condition   string    `json:"condition,omitempty" jsonschema:"set if the failure does not count by default: the program is safe only if this holds"`
 	Required    bool      `json:"required,omitempty" jsonschema:"the test cannot be SAFE without this fault"`
+	Topic       string    `json:"topic,omitempty" jsonschema:"for such a fault: its entry on the manual's page Why not SAFE?"`
 	Provisional bool      `json:"provisional,omitempty" jsonschema:"the test was interrupted before its last look, which might have changed the outcome"`
 	Cause       string    `json:"cause,omitempty" jsonschema:"a fixed word for the reason"`
 	Reason      string    `json:"reason,omitempty"`

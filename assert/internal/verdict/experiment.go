@@ -157,7 +157,7 @@ func experimentGaps(v *view) (findings []evidence.Finding) {
 		return nil
 	}
 	if slices.ContainsFunc(v.Trials, func(t history.Trial) bool { return t.Point > 0 && t.NotTried == history.LeftOutByBudget }) {
-		findings = append(findings, requiredGap("the first crashes", "--budget ended before mqlab had tried a crash at every step; raise it"))
+		findings = append(findings, requiredGap(topicEndedEarly, "the first crashes", "--budget ended before mqlab had tried a crash at every step; raise it"))
 	}
 	const inTurn = 2 // the messages of the baseline run before its batch
 	hasBatch := len(v.Messages) > inTurn && v.Messages[inTurn].Trial == 0

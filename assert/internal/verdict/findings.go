@@ -37,13 +37,13 @@ func Findings(h *history.History) []evidence.Finding {
 	switch c, v := h.Course, views[0]; {
 	case c.Interrupted:
 		interrupt(h, findings)
-		untried = append(untried, requiredGap("the remaining faults", WhyInterrupted(&c)))
+		untried = append(untried, requiredGap(topicEndedEarly, "the remaining faults", WhyInterrupted(&c)))
 	case c.Obstacle != "":
 		giveUp(v, findings)
 	case c.Stage == history.Baseline:
 		doubtBaseline(views, &findings[0])
 		if h.Setup.Choice.DryByFile && findings[0].Outcome == evidence.Once {
-			untried = append(untried, requiredGap("faults", "the test's file says dry: true"))
+			untried = append(untried, requiredGap(topicNoStrike, "faults", "the test's file says dry: true"))
 		}
 	case c.Stage != history.Complete: // the test is still running
 		return fitAdvice(h, findings)

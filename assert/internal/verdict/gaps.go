@@ -15,47 +15,50 @@ import (
 )
 
 // requiredGap returns the finding for a group of untried faults without which the test cannot be SAFE.
-func requiredGap(name, why string) evidence.Finding {
-	return evidence.Finding{Fault: name, Outcome: evidence.NotTried, Required: true, Reason: why}
+func requiredGap(topic, name, why string) evidence.Finding {
+	return evidence.Finding{Fault: name, Outcome: evidence.NotTried, Required: true, Reason: why, Topic: topic}
 }
 
 // gaps returns a finding for each group of faults that a complete test has not tried. A required
 // group denies the verdict SAFE.
 func gaps(v *view) (findings []evidence.Finding) {
-	add := func(applies, required bool, name, reason string) {
+	require := func(applies bool, topic, name, why string) {
 		if applies {
-			f := evidence.Finding{Fault: name, Outcome: evidence.NotTried, Reason: reason, Required: required}
-			findings = append(findings, f)
+			findings = append(findings, requiredGap(topic, name, why))
 		}
 	}
-	const required, optional = true, false
+	mention := func(applies bool, name, why string) {
+		if applies {
+			findings = append(findings, evidence.Finding{Fault: name, Outcome: evidence.NotTried, Reason: why})
+		}
+	}
 	p, blind := &v.Profile, cmp.Or(v.Setup.Emulated, whyBlind(&v.Profile))
 	to, whyUnchecked := v.unchecked()
-	add(blind != "", required, "crashes between writes", blind)
+	require(blind != "", topicBlind, "crashes between writes", blind)
 	for _, port := range v.Course.Foreign {
 		why := RefusedPort(port)
 		if !p.Source.Subscribes() && !p.Source.Outlet {
 			why = fmt.Sprintf("the program looks for a broker on port %d, and the test has none; add --broker", port)
 		}
-		add(true, required, fmt.Sprintf("crashes at writes to port %d", port), why)
+		require(true, topicOtherBroker, fmt.Sprintf("crashes at writes to port %d", port), why)
 	}
-	add(v.Struck() == nil && v.Setup.Choice.Only == nil, required, "faults", "no fault has struck")
-	add(v.unseenLease() != "", required, "waits for a lease", v.unseenLease())
-	add(v.untaken() != "", required, "lost events", v.untaken())
-	add(p.Source.Outlet && v.silent(), required, "lost events",
+	require(v.Struck() == nil && v.Setup.Choice.Only == nil, topicNoStrike, "faults", "no fault has struck")
+	require(v.unseenLease() != "", topicLease, "waits for a lease", v.unseenLease())
+	require(v.untaken() != "", topicEvents, "lost events", v.untaken())
+	require(p.Source.Outlet && v.silent(), topicEvents, "lost events",
 		"the program has published nothing about the requests; raise --settle above the interval of its relay")
-	add(to != "" && !v.compared, optional, "lost events to "+to, whyUnchecked)
-	add(p.Rhythm.Silent && !p.Guesses.OwnOffsets, required, "crashes at commits",
+	mention(to != "" && !v.compared, "lost events to "+to, whyUnchecked)
+	require(p.Rhythm.Silent && !p.Guesses.OwnOffsets, topicOffsets, "crashes at commits",
 		fmt.Sprintf("the program committed nothing within %s; "+
 			"raise --timeout to twice its commit interval, or let it commit sooner", v.Course.CommitWait))
-	add(p.Guesses.OwnOffsets && p.Rhythm.FromLatest, required, "crashes before the first stored offset",
+	require(p.Guesses.OwnOffsets && p.Rhythm.FromLatest, topicOffsets, "crashes before the first stored offset",
 		"the first instance began at the latest offset, so such a crash may lose messages; "+
 			"set auto.offset.reset=earliest")
 	for _, part := range v.Setup.Choice.Only {
 		why := v.whyUnstruck(part)
-		add(why != "", required, fmt.Sprintf("faults named %q", part), why)
+		require(why != "", topicNoStrike, fmt.Sprintf("faults named %q", part), why)
 	}
-	add(v.Course.Skipped > 0, optional, fmt.Sprintf("%d more crash points", v.Course.Skipped),
+	mention(v.Course.Skipped > 0, fmt.Sprintf("%d more crash points", v.Course.Skipped),
 		"--all tries every point")
 	return findings
 }
@@ -145,7 +148,7 @@ func unread(h *history.History) (findings []evidence.Finding) {
 	for _, gap := range h.State.Gaps {
 		if gap.Unread && gap.Counts {
 			findings = append(findings, evidence.Finding{
-				Fault: "comparisons of " + gap.Place, Outcome: evidence.NotTried, Required: true,
+				Fault: "comparisons of " + gap.Place, Outcome: evidence.NotTried, Required: true, Topic: topicUnread,
 				Reason: cmp.Or(gap.Why, "mqlab cannot read it") + "; add a --probe for the work, or " + source.Shell("--ignore", gap.Place),
 			})
 		}

@@ -27,8 +27,7 @@ func (o Omissions) None() bool {
 
 // OmissionsOf decides between SAFE and PASSED. It reads no trial, so it also suits the merged parts of a test.
 func OmissionsOf(h *history.History, findings []evidence.Finding) Omissions {
-	c := &h.Setup.Choice
-	o := Omissions{Chosen: c.Part.Count > 0 || h.Course.Shortened || len(c.Only)+len(c.Skip) > 0, Missed: h.Course.Untried}
+	o := Omissions{Chosen: leavesOut(h), Missed: h.Course.Untried}
 	for _, gap := range h.State.Gaps {
 		if gap.Differs {
 			o.Different = with(o.Different, gap.Place)
@@ -49,6 +48,12 @@ func OmissionsOf(h *history.History, findings []evidence.Finding) Omissions {
 		}
 	}
 	return o
+}
+
+// leavesOut reports whether the user's flags have left faults out.
+func leavesOut(h *history.History) bool {
+	c := &h.Setup.Choice
+	return c.Part.Count > 0 || h.Course.Shortened || len(c.Only)+len(c.Skip) > 0
 }
 
 func with(names []string, name string) []string {

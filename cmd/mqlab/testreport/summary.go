@@ -108,6 +108,8 @@ func (t *Test) conclude(d *report.Document) {
 	s.add(sum.tolerated > 0, "%d tolerated by --allow or --accept", sum.tolerated)
 	s.add(t.waited() != "", "%s", t.waited())
 	s.add(doubt != "", "no verdict: %s", doubt)
+	topics := assert.Topics(t.History, t.Findings)
+	s.add(topics != nil, `what to do: see "%s" in docs/why-not-safe.md`, strings.Join(topics, `", "`))
 	d.Test.LastLine, d.Test.Limits = verdict+result, s
 	t.qualify(d.Test)
 }
