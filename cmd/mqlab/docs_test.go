@@ -28,7 +28,7 @@ func (m markdown) split() (prose, blocks string) {
 // anchors returns the link targets that GitHub derives from the headings.
 func (m markdown) anchors() []string {
 	prose, _ := m.split()
-	punctuation := regexp.MustCompile(`[^\w -]`)
+	punctuation := regexp.MustCompile(`[^\pL\d_ -]`)
 	var anchors []string
 	for _, heading := range captures(`(?m)^#+ (.*)`, prose) {
 		anchors = append(anchors, strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(heading), ""), " ", "-"))
@@ -84,12 +84,12 @@ func TestDocsReadme(t *testing.T) {
 	}
 }
 
-// TestDocsAdmitKnownMistakes keeps the limits in step with the cases about which mqlab is wrong.
+// TestDocsAdmitKnownMistakes checks that the limits name each case that is wrongly SAFE.
 func TestDocsAdmitKnownMistakes(t *testing.T) {
 	t.Parallel()
 	known := orPanic(fs.ReadFile(os.DirFS(repository), "cmd/mqlab/internal/corpus/testdata/known-wrong.yaml"))
 	limits := string(markdownFiles(t)["docs/limits.md"])
-	for _, name := range captures(`(?m)^([\w-]+):`, string(known)) {
+	for _, name := range captures(`(?m)^([\w-]+):\n(?: .*\n)*? +says: SAFE$`, string(known)) {
 		if !strings.Contains(limits, "`"+name+"`") {
 			t.Errorf("docs/limits.md lacks the case %s", name)
 		}

@@ -1,5 +1,10 @@
 // Package container starts brokers in containers. A reaper container removes them if mqlab is
 // killed.
+//
+// # Limits
+//
+//   - The engine needs a unix:// or tcp:// address, and a broker's container must publish its ports on this machine.
+//   - A remote engine runs no reaper, so the next test removes the leftovers of a killed mqlab.
 package container
 
 import (

@@ -27,6 +27,14 @@ func onlyInFull(t *testing.T) {
 	}
 }
 
+// buildServices builds the two services of the article into a folder.
+func buildServices(t *testing.T, dir string) {
+	t.Helper()
+	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", dir, "./sms", "./payment").CombinedOutput(); err != nil {
+		t.Fatalf("go build: %v\n%s", err, out)
+	}
+}
+
 // TestCasesOfTheArticle runs the commands of the manual, with and without the cure.
 func TestCasesOfTheArticle(t *testing.T) {
 	onlyInFull(t)
@@ -36,9 +44,7 @@ func TestCasesOfTheArticle(t *testing.T) {
 		t.Fatal(err)
 	}
 	programs := t.TempDir()
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", programs, "./sms", "./payment").CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
-	}
+	buildServices(t, programs)
 	for _, c := range []struct {
 		program, cure, port string
 		exit                int
@@ -47,7 +53,7 @@ func TestCasesOfTheArticle(t *testing.T) {
 		{"sms", "", "18431", 1, `(?s)DUPLICATED  .*sms/main.go:\d+.*Result: arrived under two message IDs`},
 		{"sms", "-cure", "18432", 0, `(?m)^SAFE: `},
 		{"payment", "", "18433", 1, `(?s)LOST  .*payment/main.go:\d+.*\nbroken connections: \d+ of \d+ faults lost`},
-		{"payment", "-cure", "18434", 0, `(?m)^SAFE: `},
+		{"payment", "-cure", "18434", 0, `(?s)cancelled.*\nPASSED: `},
 	} {
 		t.Run(c.program+c.cure, func(t *testing.T) {
 			t.Parallel()
@@ -55,7 +61,7 @@ func TestCasesOfTheArticle(t *testing.T) {
 			if command == nil {
 				t.Fatal("the page has no command for the program")
 			}
-			text := strings.NewReplacer("\\\n", "", "8080", c.port, "=auto", "=native").Replace(string(command[1]))
+			text := strings.NewReplacer("\\\n", "", "8080", c.port).Replace(string(command[1]))
 			args, err := shlex.Split(text + programs + "/" + c.program + " -listen 127.0.0.1:" + c.port + " " + c.cure)
 			if err != nil {
 				t.Fatal(err)

@@ -52,7 +52,7 @@ func TestGuides(t *testing.T) {
 	t.Parallel()
 	pages := []string{"tutorial", "../README"}
 	if os.Getenv("MQLAB_TEST") == "full" {
-		pages = append(pages, "job-queues", "fixes", "test-your-consumer", "in-place", "producers", "life-cycles", "findings", "faster-tests")
+		pages = append(pages, "job-queues", "fixes", "test-your-consumer", "in-place", "producers", "life-cycles", "findings", "faster-tests", "zh")
 	}
 	first := newClone(t)
 	setup := codeBlock.FindStringSubmatch(read(t, "../tutorial.md"))[2]
@@ -65,6 +65,9 @@ func TestGuides(t *testing.T) {
 			t.Parallel()
 			cli := newClone(t)
 			cli.Dir, cli.Env = filepath.Join(cli.Dir, shop), append(cli.Env, "PATH="+path)
+			if page == "zh" {
+				buildServices(t, cli.Dir)
+			}
 			follow(cli, read(t, "../"+page+".md"))
 		})
 	}

@@ -1,6 +1,15 @@
 // Package wire is a proxy between an unmodified program and its broker. A tap reads the
 // broker's protocol and reports to a watcher. A message or an ack continues on its way when
 // the watcher returns, so the watcher can hold the program at an exact point.
+//
+// # Blind spots
+//
+//   - An event counts as published when the proxy lets it pass. The proxy sees no error after acks=0 or a one-way send, and
+//     follows no binding to a transient queue.
+//   - On RabbitMQ, a publish without confirms is refused by closing its channel. A consumer that acknowledges on that
+//     channel passes, although a full queue would drop its event silently.
+//   - RabbitMQ 4.3 no longer counts a nack against the delivery limit, but mqlab does.
+//   - On Pulsar, all topics move into the namespace of the broker's URL, and have a single partition.
 package wire
 
 import (

@@ -1,5 +1,12 @@
 // Package units finds the work of a message among everything else that a program does. A unit is whatever takes
 // effect as a whole, and it belongs either to a message or to the background. It does no I/O.
+//
+// # Blind spots
+//
+//   - A poll that reports no changed row counts as empty, even if a trigger has fired, and the reading of a view counts as a
+//     query.
+//   - A file that is named like a log is work only if the program or a probe reads it. A read through a daemon or a hard
+//     link is missed.
 package units
 
 import (

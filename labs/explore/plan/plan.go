@@ -1,5 +1,13 @@
 // Package plan chooses the faults that suit a program. Its functions are pure: a profile goes
 // in, and faults come out.
+//
+// # Blind spots
+//
+//   - A request that a timer makes less often than every 6 s may be taken for rare work. Its fault is then not reached.
+//   - A child process is killed separately only if it writes to a file or a server.
+//   - SQLite shows pages and not statements, so a transaction gets an error only at its first write and at its commit.
+//   - The crashes in the fetch of a job leave out a request that an idle worker makes too.
+//   - The reading of a file is no moment, so a race between such a check and a later write can be missed.
 package plan
 
 import (

@@ -1,5 +1,23 @@
 // Package compare compares what two runs of the same messages have changed in a sandbox. It learns from runs without a
 // fault which values may differ, such as times and generated IDs. The package only computes, and reads no store.
+//
+// # Blind spots
+//
+//   - A time is compared by its distance from the clock, so one that is off by less than the length of the run passes.
+//   - A repeated event may differ in an ID that is stored nowhere, and in the numbers of a binary body that also holds a
+//     time.
+//   - A number in an event's header is not compared, and neither is a key or a header with a generated ID or a time. If two
+//     events differ only there, the loss of one is missed. The same holds for a destination to which the first three
+//     messages send nothing.
+//   - A placeholder that only a recovery writes passes for a generated ID of the same form, unless two faults leave it.
+//   - A row that only a failure writes passes for a count of attempts if its only value is a small number that is not in the
+//     message.
+//   - A file that only a recovery writes passes for a temporary file if the program has files with random names beside it.
+//   - The positive control takes a transaction, a script or a pipeline as a whole, and covers the first 32 steps of a
+//     message. It leaves out requests under TLS, foreign tables and the extended attributes of files.
+//   - Only the sequences of PostgreSQL and MySQL, and the string counters of Redis, are moved between the references. A gap
+//     in another counter is a difference.
+//   - Work that the program removes again before it has settled is not compared.
 package compare
 
 import (

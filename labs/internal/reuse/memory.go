@@ -3,6 +3,11 @@
 //
 // A run of the command is recorded as a take. Once two takes agree, mqlab makes their requests itself, with the present
 // time and new UUIDs. Whatever the takes do not cover is left to the command, even in the middle of a replay.
+//
+// # Blind spots
+//
+//   - A command that sends a signal, lists a folder, or only checks or touches a file is replayed without that.
+//   - A replay leaves out the command's pauses, and a time that is rounded to a unit such as a week may be stale.
 package reuse
 
 import (

@@ -2,6 +2,16 @@
 // own and behind a closed fence. A test in the sandbox changes nothing outside it, except what --reach names.
 //
 // A Sandbox shares no state with another, so several can run side by side, and each can start from any snapshot.
+//
+// # Blind spots
+//
+//   - System V IPC, POSIX message queues, raw packets and root's changes to the kernel are not confined.
+//   - An overlay shows the changes that the user makes during the test, and cannot rename an older folder. A SQLite database
+//     that another process is writing may be copied in a broken state.
+//   - Each listener gets SO_REUSEADDR, so a program that cannot have its port again right after a crash passes.
+//   - Clients of MySQL, MongoDB and Redis have all rights. A MySQL time zone with a name becomes its present offset.
+//   - A copied Redis key with more than a minute to live gets a year, because nothing refreshes it. A time in a copied row
+//     stays, and may pass while time skips.
 package sandbox
 
 import (

@@ -1,5 +1,10 @@
 // Package store reads the data that a program keeps in databases and files, as tables. It never changes or
 // blocks that data.
+//
+// # Blind spots
+//
+//   - A database that only Redis's MOVE, a script's SELECT, or MongoDB's bulkWrite or $merge reaches is not read.
+//   - With Redis 6, a key shows only whether it expires, and not when.
 package store
 
 import (

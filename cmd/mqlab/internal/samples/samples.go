@@ -1,4 +1,10 @@
 // Package samples reads and writes files of real messages.
+//
+// # Limits
+//
+//   - A sample keeps neither its partition, the broker's timestamp nor a delay. It also lacks RabbitMQ's user-id, CC and
+//     BCC, and Pulsar's event time, ordering key and schema version.
+//   - Inside a table or an array of AMQP, values have only the types of JSON.
 package samples
 
 import (

@@ -62,7 +62,8 @@ const testHelp = `test takes your unmodified program through crashes, errors, re
 that every message is handled exactly once. It finds the program's broker and queue by itself.
 
 Use --sandbox. The program then gets private copies of its PostgreSQL, MySQL, MongoDB, Redis and files,
-and can reach no other server. Each fault is compared with a run of the same messages without it.
+and can reach no other server. Each fault is compared with a run of the same messages without it,
+except with --compose or --image.
 
 Without a message or a command, test runs the tests in ` + ConfigFile + `; see mqlab init.`
 

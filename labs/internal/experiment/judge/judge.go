@@ -1,6 +1,15 @@
 // Package judge compares the recording of an experiment with those of its references. It starts no program and reads no
 // store: whatever it needs to know, it asks for as the recording of a script. Saved recordings can therefore be judged
 // again, and give the same findings.
+//
+// # Blind spots
+//
+//   - A later message can hide damage if it belongs to the fault, or if a Kafka consumer needs it to commit.
+//   - A step that is never committed goes unnoticed in MongoDB, Redis and Pulsar; in SQLite with a write-ahead log, or on a
+//     closed connection; in a stored function or a COPY; and if it names no message and follows the ack.
+//   - An exception that the program prints for each message rules out SAFE. A plain error text does not, nor does one that
+//     stays in a buffer or that a timer prints too.
+//   - Work that follows the ack of a sample is compared, but may get no faults of its own.
 package judge
 
 import (

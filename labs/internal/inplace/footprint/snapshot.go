@@ -1,5 +1,17 @@
 // Package footprint learns what a message leaves in a program's stores when no fault strikes, and finds the
 // differences from that. It only computes: package store does the reading.
+//
+// # Blind spots
+//
+//   - A total is judged only if each message changes it by the same amount, and not while the program handles foreign
+//     messages. Another writer to it can cause a false finding.
+//   - Rows and events without a message's number are only counted. The keys and headers of events are not compared.
+//   - A timer that erases finished work passes for a clean-up if it first fires after a quarter of the horizon. A purge that
+//     comes earlier counts as a loss, unless the baseline run has shown it.
+//   - A number that looks like a Unix time between 2023 and 2033 is taken for one, unless it changes by a value of the
+//     message.
+//   - On a job queue's Redis, keys with the queue's prefix and counters that rise by 1 are taken for the queue's own.
+//   - In a large table, the deletion of an older row is missed. So is an edit in a large file that keeps its length.
 package footprint
 
 import (

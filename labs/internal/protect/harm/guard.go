@@ -5,6 +5,14 @@
 //     counts as harmful, because a false alarm only makes the test wait in real time.
 //   - It hands older work to a broker, a mock or a server that ends with the test, and marks that work as done.
 //   - It rewrites a file, and a crash leaves that file empty. The guard keeps a copy.
+//
+// # Blind spots
+//
+//   - A relay is missed if it encodes the older rows beyond recognition, sends them together with those of the test, or
+//     notes its progress in another table. One that commits its deletion before it publishes loses its first batch.
+//   - A clean-up is missed if it hides in a trigger or a function, acts through a GET or a new file, or selects its rows by
+//     numeric IDs with a statement that the handler uses too.
+//   - A server of a --server command counts as disposable, even if it opens data of the user.
 package harm
 
 import (

@@ -1,5 +1,12 @@
 // Package clock keeps the program's time: whether it may skip, by how much, and when it returns to the real time.
 // Package loop decides when it skips.
+//
+// # What keeps real time
+//
+//   - alarm and setitimer, the stamps of files, a real broker, and any server that mqlab has not started.
+//   - A timer that reads the time of day ignores a nudge, as the heartbeat of Kafka's Java client does.
+//   - A simulated broker follows a skip with its heartbeats and delays, but no session or lock of a connected client expires
+//     by one.
 package clock
 
 import (
