@@ -1,8 +1,11 @@
 package launch
 
 import (
+	"net/netip"
 	"slices"
 	"sync"
+
+	"github.com/mqlab/mqlab/gate/tracer"
 )
 
 // movedPorts knows the ports that programs have got in place of those that they have asked for.
@@ -66,6 +69,27 @@ func (f *Fence) movedTo(address string) (port uint16, moved bool) {
 		return f.moved.find(to.Port())
 	}
 	return 0, false
+}
+
+// leadToInstance lets a function choose the instance for the connections of a command. lead may be nil.
+func leadToInstance(t *tracer.Options, lead func(asked uint16) (port uint16, ours bool)) {
+	if lead == nil {
+		return
+	}
+	if t.Rules != nil {
+		t.Rules.MovedPort = nil // it would choose the oldest
+	}
+	route := t.Route
+	t.Route = func(to tracer.Destination) tracer.Route {
+		if to.Name != "" || !isLocal(to.Addr.Addr()) {
+			return route(to)
+		}
+		port, ours := lead(to.Addr.Port())
+		if !ours {
+			return route(to)
+		}
+		return tracer.Route{To: netip.AddrPortFrom(to.Addr.Addr(), port), Server: loopback(to.Addr.Port()).String()}
+	}
 }
 
 // bind returns the port that an instance gets for the port that it asks for.

@@ -43,6 +43,9 @@ func (c *Command) Guessing(spared []string, guessed func(port uint16)) {
 	c.launcher.Guessed = guessed
 }
 
+// Lead sets the way of the next commands to the tested program; see launch.Launcher.Lead. It may be nil.
+func (c *Command) Lead(f func(asked uint16) (port uint16, ours bool)) { c.launcher.Lead = f }
+
 // Contained reports whether the command for a message will find this proxy, and no other broker.
 func (c *Command) Contained(f labs.Fixture) bool {
 	return c.launcher.Contains(append(slices.Clip(c.env), string(f.Body)))

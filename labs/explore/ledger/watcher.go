@@ -77,6 +77,7 @@ func (w Watcher) Answered(m moment.Moment, data []byte) {
 
 // Received is Answered for a worker, whose data may be a job.
 func (w Watcher) Received(ctx context.Context, m moment.Moment, data []byte) {
+	w.awaitAPI(ctx, m)
 	numbers := ask(w, func(r recorder) []string { return r.Received(m, data) })
 	if numbers == nil {
 		return

@@ -73,6 +73,7 @@ func (s *sender) run(ctx context.Context, p Parcel) (err error) {
 	}
 	var output launch.Tail
 	s.command.Observe(p.Observe)
+	s.command.Lead(p.Lead)
 	struck, err := s.execute(ctx, p, &output)
 	return outcome(p, struck, output.Explain(err))
 }

@@ -49,6 +49,8 @@ type Parcel struct {
 	LoseConfirm bool
 	// Observe gets each publish of the user's command before the broker does. It may be nil.
 	Observe func(wire.Publication)
+	// Lead takes the connections of the user's command to this machine; see launch.Launcher. It may be nil.
+	Lead func(asked uint16) (port uint16, ours bool)
 }
 
 // The errors of Send.

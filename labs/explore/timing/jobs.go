@@ -29,6 +29,12 @@ const (
 	RealWatch    = 2500 * time.Millisecond
 )
 
+// AddingJobs bounds the time for which a worker is held while its own program adds jobs. It is shorter than a usual lease.
+const AddingJobs = healthyWork
+
+// AbandonedCall returns how long a command may still wait for the program after a fault has struck.
+func AbandonedCall(usual time.Duration) time.Duration { return Reaction + slack*usual }
+
 // How the clock skips.
 const (
 	// leastSkip and skipShare make each skip a part of the time that has passed, so that timers keep

@@ -98,7 +98,8 @@ func (p *Parts) addMessages() {
 	}
 	p.Feeder = &feed.Feeder{
 		Scenario: p.Scenario, Reserve: e.Reserve, First: p.known.First, SentWord: e.SentWord, Patience: patience, Source: p.Source,
-		Clock: p.Clock, Loop: p.Loop, Ledger: p.Ledger, Profile: p.Profile, Waiter: p.Waiter, Prober: p.Prober, Client: p.client,
+		Clock: p.Clock, Loop: p.Loop, Ledger: p.Ledger, Profile: p.Profile, Supervisor: p.Supervisor,
+		Waiter: p.Waiter, Prober: p.Prober, Client: p.client,
 	}
 }
 

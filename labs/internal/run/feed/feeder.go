@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
+	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
 	"github.com/mqlab/mqlab/labs/internal/run/probes"
 	"github.com/mqlab/mqlab/labs/internal/run/read"
@@ -20,23 +21,27 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
+const forStart = "the program to start"
+
 // Feeder sends the messages of a test.
 type Feeder struct {
-	Scenario *labs.Scenario
-	Reserve  func(count int64) (int64, error)
-	First    int64 // the number that stands for the first sample
-	SentWord history.Word
-	Patience time.Duration
-	Clock    *clock.Clock
-	Loop     *loop.Loop
-	Ledger   *ledger.Ledger
-	Source   sources.Source
-	Profile  *history.Profile
-	Waiter   *wait.Waiter
-	Prober   *probes.Prober
-	Client   *request.Client
+	Scenario   *labs.Scenario
+	Reserve    func(count int64) (int64, error)
+	First      int64 // the number that stands for the first sample
+	SentWord   history.Word
+	Patience   time.Duration
+	Clock      *clock.Clock
+	Loop       *loop.Loop
+	Ledger     *ledger.Ledger
+	Source     sources.Source
+	Profile    *history.Profile
+	Supervisor *instance.Supervisor
+	Waiter     *wait.Waiter
+	Prober     *probes.Prober
+	Client     *request.Client
 
 	took     time.Duration
+	failure  string // why a fault has made the latest call to the worker's API fail
 	seeded   func()
 	unseeded bool
 	oneLane  bool
@@ -81,7 +86,8 @@ func (f *Feeder) Feed(ctx context.Context, t *ledger.Trial, count int, w timing.
 	if inTurn || t.Fault.Every > 0 {
 		atOnce = 1
 	}
-	if f.Profile.Source.Jobs && atOnce > 1 { // a worker finds a batch only if the jobs are there before it starts
+	// A worker finds a batch only if the jobs are there before it starts. One that adds them itself is held instead.
+	if f.Profile.Source.Jobs && atOnce > 1 && !f.CallsProgram() {
 		if err := f.Waiter.Retire(ctx); err != nil {
 			return err
 		}
@@ -182,6 +188,10 @@ func (f *Feeder) Refusal(t *ledger.Trial) (why string) {
 
 // Request sends a new request when the program is ready, and returns why it has failed, or "".
 func (f *Feeder) Request(ctx context.Context, t *ledger.Trial) (failure string, _ error) {
+	if f.CallsProgram() {
+		err := f.Send(ctx, t, 0)
+		return f.failure, err
+	}
 	if err := f.SendBatch(ctx, t, 1); err != nil {
 		return "", err
 	}

@@ -81,7 +81,7 @@ func (f *Feeder) SendNext(ctx context.Context, m *ledger.Message) error {
 	subscribed := func() bool {
 		return f.Profile.Source.Is(to) || ledger.Read(f.Ledger, func(r *ledger.Records) bool { return r.Contact.Reads[to] })
 	}
-	if !f.Loop.Until(ctx, "the program to start", timing.Misled(f.Patience), subscribed) {
+	if !f.Loop.Until(ctx, forStart, timing.Misled(f.Patience), subscribed) {
 		return cmp.Or(ctx.Err(), obstacle.Errorf("the program has not subscribed to %s, to which message %d of the life cycle goes", to, part+1))
 	}
 	f.Ledger.With(func(r *ledger.Records) { r.Proceed(m, part, f.SentWord, to) })

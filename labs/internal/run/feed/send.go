@@ -91,9 +91,12 @@ func (f *Feeder) dispatch(ctx context.Context, m *ledger.Message, p sources.Parc
 	p.Observe = func(sent wire.Publication) {
 		f.Ledger.With(func(r *ledger.Records) { r.SentByCommand(m, sent) })
 	}
-	began := f.Clock.Now()
-	err := f.Source.Send(ctx, p)
-	f.took = f.Clock.Since(began)
+	var err error
+	if f.Profile.Source.Jobs {
+		err = f.addJob(ctx, m, p)
+	} else {
+		err = f.send(ctx, p)
+	}
 	switch {
 	case errors.Is(err, sources.ErrGone):
 		f.Ledger.With(func(*ledger.Records) { m.Abandon(history.Dropped) })
@@ -103,6 +106,12 @@ func (f *Feeder) dispatch(ctx context.Context, m *ledger.Message, p sources.Parc
 		f.Client.Begin(ctx, m, p.Fixture, p.Lane)
 	}
 	return nil
+}
+
+func (f *Feeder) send(ctx context.Context, p sources.Parcel) error {
+	began := f.Clock.Now()
+	defer func() { f.took = f.Clock.Since(began) }()
+	return f.Source.Send(ctx, p)
 }
 
 // SendAgain sends another copy of a message, with the same ID or a new one.

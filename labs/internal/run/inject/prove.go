@@ -26,11 +26,19 @@ func (a *attempt) prove(ctx context.Context) (err error) {
 		return err
 	}
 	defer a.markRecovery()()
-	if err := a.Feeder.Send(ctx, t, 0); err != nil {
+	if err := a.sendFollowUp(ctx); err != nil || t.Stall != nil {
 		return err
 	}
 	t.Stall, err = a.Feeder.Await(ctx, timing.FollowUp(a.Profile), a.latestOnly())
 	return err
+}
+
+// sendFollowUp does not let a failed call pass for a new message.
+func (a *attempt) sendFollowUp(ctx context.Context) error {
+	if a.Feeder.CallsProgram() {
+		return a.callUntilAnswered(ctx)
+	}
+	return a.Feeder.Send(ctx, a.trial, 0)
 }
 
 // markRecovery returns a function that drops the later moments of the recovery, because they belong to new messages.
@@ -49,6 +57,9 @@ func (a *attempt) sentSinceStrike() bool {
 func (a *attempt) proved() bool {
 	latest := a.Supervisor.Latest()
 	if !a.holds(func() bool { return latest.Used && !latest.Killed }) {
+		return false
+	}
+	if refused := a.Feeder.CallsProgram() && a.holds(func() bool { return read.Last(a.trial).Optional }); refused {
 		return false
 	}
 	if a.sentSinceStrike() || a.trial.FaultKind().Spoils() {

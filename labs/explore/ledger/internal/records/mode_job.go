@@ -15,8 +15,11 @@ import (
 // worker takes the jobs of a queue that has no proxy.
 type worker struct{ consumer }
 
-func (worker) arm(s *strike, _ int, p *history.Profile) {
+func (worker) arm(s *strike, count int, p *history.Profile) {
 	s.sent = nil // a held job would lose its lease
+	if isBatch := s.trial.Kind != "" || count <= timing.Several; isBatch {
+		s.adding = count
+	}
 	if s.trial.FaultKind() == fault.Kill {
 		s.linger = timing.Linger(p)
 	}
@@ -28,6 +31,9 @@ func (worker) inHand(r *Records) bool {
 
 func (worker) change(r Recorder, m moment.Moment, data []byte) (_ moment.Moment, poll bool) {
 	by := r.By
+	if r.produces(m, data) {
+		return m, true
+	}
 	if by.worker.MayAskQueue(m) {
 		if !by.Ready {
 			r.ready(by)
@@ -69,12 +75,17 @@ func (worker) sever(t *target) {
 func (r Recorder) Received(m moment.Moment, data []byte) (numbers []string) {
 	q, by := &r.Queue, r.By
 	q.Requests++
+	if r.answersAPI(m) {
+		r.Answered(m, data)
+		return nil
+	}
+	r.producer.fetching = r.CallsProgram() && r.mayHaveJob()
 	inHand := func(n string) bool { return slices.Contains(by.handler.Hand, &r.messages[n].work) }
 	numbers = slices.DeleteFunc(by.worker.JobsIn(m.Target, len(data), r.Answered(m, data), r.jobTrial()), inHand)
 	if len(numbers) == 0 {
 		return nil
 	}
-	if moment.ClosingBracket(data, numbers[0]) >= 0 {
+	if canTruncate := !r.CallsProgram(); canTruncate && moment.ClosingBracket(data, numbers[0]) >= 0 {
 		q.JSON = true
 	}
 	if q.Request == nil {

@@ -119,6 +119,7 @@ type Records struct {
 	messages messages
 	requests requests.Test
 	callers  callers.Callers
+	producer producer
 	inHand   map[*wire.Delivery]context.Context // from a queue, with the context of the connection
 	// consumes holds the queues and topics in which the program uses messages up. A private queue gets only
 	// copies, and a reader without a group leaves a topic as it is.

@@ -29,6 +29,8 @@ type strike struct {
 	batching  bool                     // fetches come back empty until all messages are in the source
 	awaited   int                      // deliveries that the program's first action waits for
 	together  int                      // requests that go out at the same time
+	adding    int                      // jobs that a worker waits for, if the program adds them itself
+	added     int                      // of those
 	lags      bool                     // a commit covers only earlier messages
 	part      int                      // see moment.Moment
 	holds     holds.Holds

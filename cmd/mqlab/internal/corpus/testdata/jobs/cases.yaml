@@ -5,6 +5,7 @@ prepare: |
   on_redis() { mqlab test --server "$REDIS_PORT: redis-server --bind 127.0.0.1 --port {port} --save ''" "$@"; }
   on_stream() { on_redis --setup "$CLI XGROUP CREATE orders shop 0 MKSTREAM" --send "$CLI XADD orders '*' id order-{n}" \
     --probe 'dir: done' "$@"; }
+  on_api() { on_redis --send "curl -fsS -X POST http://127.0.0.1:$HTTP_PORT/order-{n}" --probe 'dir: done' -- python own_api.py; }
 cases:
   bullmq-append:
     why: After a crash before the job is marked as finished, its line is appended again.
@@ -25,6 +26,14 @@ cases:
     run: |
       mqlab test --server "$DB_PORT: nats-server -a 127.0.0.1 -p {port} -js -sd data" \
         --send 'python jetstream.py order-{n}' --probe 'dir: done' -- python jetstream.py
+  own-api-move:
+    why: The program's own API adds the jobs. Each stays in a list until its idempotent work is done.
+    truth: {verdict: SAFE}
+    run: on_api
+  own-api-pop:
+    why: The program's own API adds the jobs, and BRPOP removes each before its work.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: never-returned, line: 'own_api.py:25'}
+    run: BUG=pop on_api
   sqs-delete-first:
     why: The message is deleted before the work, so it does not return after a crash.
     truth: {verdict: NOT SAFE, hazard: crash, cause: never-returned, line: 'sqs.py:31'}
