@@ -71,7 +71,7 @@ func libraries() map[string][]string {
 		"mqlab/labs/internal/sandbox/files":    {"golang.org/x/sys"},
 		"mqlab/labs/internal/sandbox/folder":   {"golang.org/x/sys"},
 		"mqlab/labs/internal/sandbox/network":  {"golang.org/x/sys"},
-		"mqlab/labs/internal/sandbox/registry": {franz + "/pkg/sr"},
+		"mqlab/labs/internal/sandbox/registry": {franz + "/pkg/sr", "github.com/bufbuild/protocompile", "google.golang.org/protobuf"},
 
 		"mqlab/gate/tracer/internal/entry": {"golang.org/x/sys"},
 		"mqlab/cmd/mqlab/internal/console": {"github.com/spf13/cobra"},

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
-	"github.com/twmb/franz-go/pkg/sr/srfake"
 )
 
 // The limits of a copy.
@@ -71,19 +70,4 @@ func read(ctx context.Context, via http.RoundTripper, url, authorization string)
 	}
 	slices.SortStableFunc(all, func(a, b sr.SubjectSchema) int { return cmp.Compare(a.ID, b.ID) })
 	return all, err
-}
-
-// seeded returns a registry in which the schemas keep their IDs, because the messages refer to those.
-func seeded(schemas []sr.SubjectSchema) (_ *srfake.Registry, err error) {
-	var s sr.SubjectSchema
-	defer func() { // the library panics at a schema that it finds invalid
-		if why := recover(); why != nil {
-			err = fmt.Errorf("copy version %d of the schema %s: %v", s.Version, s.Subject, why)
-		}
-	}()
-	fake := srfake.NewRegistry()
-	for _, s = range schemas {
-		fake.SeedSchema(s.Subject, s.Version, s.ID, s.Schema)
-	}
-	return fake, nil
 }

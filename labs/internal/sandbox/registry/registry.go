@@ -12,7 +12,6 @@ import (
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/sr"
-	"github.com/twmb/franz-go/pkg/sr/srfake"
 
 	"github.com/mqlab/mqlab/internal/lazy"
 )
@@ -35,8 +34,8 @@ type Registry struct {
 	// Filling is called before a copy, and returns the function to call after it.
 	Filling func() func(error)
 
-	mu   sync.Mutex
-	fake *srfake.Registry
+	mu      sync.Mutex
+	content *content
 }
 
 // Serve answers the requests on a connection.
@@ -50,8 +49,8 @@ func (r *Registry) Serve(ctx context.Context, conn io.ReadWriter) {
 		if m := basePath().FindStringSubmatch(req.URL.Path); m != nil {
 			base = m[1]
 		}
-		fake := r.filled(ctx, base, req.Header.Get("Authorization"))
-		if fake == nil || r.answer(http.StripPrefix(base, fake.Handler()), req, conn) != nil || req.Close {
+		filled := r.filled(ctx, base, req.Header.Get("Authorization"))
+		if filled == nil || r.answer(http.StripPrefix(base, filled), req, conn) != nil || req.Close {
 			return
 		}
 	}
@@ -79,18 +78,18 @@ func (p inProcess) RoundTrip(req *http.Request) (*http.Response, error) {
 }
 
 // filled returns nil if the copy has failed.
-func (r *Registry) filled(ctx context.Context, base, authorization string) *srfake.Registry {
+func (r *Registry) filled(ctx context.Context, base, authorization string) *content {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.fake == nil {
+	if r.content == nil {
 		done := r.Filling()
 		schemas, err := r.original(ctx, base, authorization)
 		if err == nil {
-			r.fake, err = seeded(schemas)
+			r.content, err = seeded(schemas)
 		}
 		done(err)
 	}
-	return r.fake
+	return r.content
 }
 
 // Snapshot is the content of a registry. The zero value is a registry before its first request.
@@ -103,10 +102,10 @@ type Snapshot struct {
 func (r *Registry) Save(ctx context.Context) (Snapshot, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.fake == nil {
+	if r.content == nil {
 		return Snapshot{}, nil
 	}
-	schemas, err := read(ctx, inProcess{r.fake.Handler()}, "http://registry", "")
+	schemas, err := read(ctx, inProcess{r.content}, "http://registry", "")
 	return Snapshot{true, schemas}, err
 }
 
@@ -114,9 +113,9 @@ func (r *Registry) Save(ctx context.Context) (Snapshot, error) {
 func (r *Registry) Restore(s Snapshot) (err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.fake = nil
+	r.content = nil
 	if s.filled {
-		r.fake, err = seeded(s.schemas)
+		r.content, err = seeded(s.schemas)
 	}
 	return err
 }

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"context"
+	"encoding/base64"
 	"net"
 	"net/http"
 	"strings"
@@ -10,6 +11,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 	"github.com/twmb/franz-go/pkg/sr/srfake"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/descriptorpb"
 )
 
 func clientOf(t *testing.T, r *Registry) *sr.Client {
@@ -58,6 +61,48 @@ func TestCopyKeepsIDsAndSparesTheOriginal(t *testing.T) {
 	}
 	if _, err := clientOf(t, &Registry{Copy: original.URL()}).Subjects(ctx); err == nil {
 		t.Error("a copy without a login has worked")
+	}
+}
+
+func TestACopyKeepsItsGUIDs(t *testing.T) {
+	const guid = "3f2c1a9e-5b7d-4c8e-9a10-0123456789ab"
+	ctx, r := t.Context(), new(Registry)
+	saved := Snapshot{true, []sr.SubjectSchema{{Subject: "orders-value", Version: 1, ID: 7, GUID: guid, Schema: sr.Schema{Schema: `"long"`}}}}
+	client := clientOf(t, r)
+	for range 2 {
+		if err := r.Restore(saved); err != nil {
+			t.Fatal(err)
+		}
+		if s, err := client.SchemaByGUID(ctx, guid); s.GUID != guid || s.Schema.Schema != `"long"` {
+			t.Fatalf("got %+v, %v", s, err)
+		}
+		saved, _ = r.Save(ctx) // the next round shows a failure
+	}
+}
+
+func TestProtobufSchemasCanBeSerialized(t *testing.T) {
+	const text = `syntax = "proto3"; import "money.proto"; message Order { string id = 1; Money total = 2; }`
+	ctx, r := t.Context(), new(Registry)
+	client := clientOf(t, r)
+	err := r.Restore(Snapshot{true, []sr.SubjectSchema{
+		{Subject: "orders-value", Version: 1, ID: 7, Schema: sr.Schema{Schema: text, Type: sr.TypeProtobuf}},
+		{Subject: "counts-value", Version: 1, ID: 8, Schema: sr.Schema{Schema: `"long"`}},
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	asDescriptor := sr.WithParams(ctx, sr.Format("serialized"))
+	s, err := client.SchemaByID(asDescriptor, 7)
+	data, _ := base64.StdEncoding.DecodeString(s.Schema) // an error leaves no descriptor
+	var file descriptorpb.FileDescriptorProto
+	if proto.Unmarshal(data, &file) != nil || len(file.GetMessageType()) != 1 || file.GetMessageType()[0].GetName() != "Order" {
+		t.Errorf("got %+v, %v", s, err)
+	}
+	if s, err := client.SchemaByID(ctx, 7); s.Schema != text {
+		t.Errorf("without the format: got %+v, %v", s, err)
+	}
+	if s, err := client.SchemaByID(asDescriptor, 8); s.Schema != `"long"` {
+		t.Errorf("for Avro: got %+v, %v", s, err)
 	}
 }
 
