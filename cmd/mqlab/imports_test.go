@@ -80,7 +80,7 @@ func allowed() map[string][]string {
 		"mqlab/cmd/mqlab/linux":        {},
 		"mqlab/cmd/mqlab/timeline":     {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/gate", "mqlab/brokers"},
 		"mqlab/cmd/mqlab/page":         {"mqlab/gate/moment", "mqlab/assert", "mqlab/brokers", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/source", "mqlab/cmd/mqlab/report", "mqlab/cmd/mqlab/secret", "mqlab/cmd/mqlab/timeline"},
-		"mqlab/cmd/mqlab/secret":       {"mqlab/labs", "mqlab/gate/moment"},
+		"mqlab/cmd/mqlab/secret":       {"mqlab/labs", "mqlab/labs/source", "mqlab/gate/moment"},
 		"mqlab/cmd/mqlab/helptext":     {"mqlab/labs", "mqlab/gate", "mqlab/assert", "mqlab/brokers", "mqlab/compose"},
 		"mqlab/cmd/mqlab/interactive":  {"mqlab/labs", "mqlab/labs/runner", "mqlab/labs/source"},
 		"mqlab/cmd/mqlab/role":         {"mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/probe", "mqlab/gate", "mqlab/gate/wire", "mqlab/brokers", "mqlab/cmd/mqlab/role/designs", "mqlab/cmd/mqlab/role/program", "mqlab/cmd/mqlab/role/store"},

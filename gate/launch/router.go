@@ -36,8 +36,9 @@ type router struct {
 	ports   map[uint16]use
 	tried   map[uint16][]tracer.Destination // the unanswered ports that Guess has not checked
 	spared  map[uint16]bool
-	routed  int  // connections that were led to the proxy
-	found   bool // one of them is known to be for the broker
+	routed  int    // connections that were led to the proxy
+	found   bool   // one of them is known to be for the broker
+	used    uint16 // see UsedPort
 	learned int
 	sought  int
 	hosts   map[string]bool // the names and addresses under which programs look for the broker
@@ -71,7 +72,7 @@ func (r *router) route(to tracer.Destination) tracer.Route {
 	case forBroker, guessed:
 		r.routed++
 		if r.ports[port] == forBroker {
-			r.find()
+			r.find(port)
 		}
 		r.hosts[to.Addr.Addr().String()], r.hosts[to.Name] = true, true
 		short, _, _ := strings.Cut(to.Name, ".") // without the resolver's search domain
@@ -95,7 +96,7 @@ func (r *router) greet(to tracer.Destination, data []byte) bool {
 	case greets:
 		r.ports[port] = forBroker
 		if to.Routed {
-			r.find()
+			r.find(port)
 		}
 	case r.ports[port] == forBroker && !r.protocol.Absent():
 		return true // the proxy explains why it cannot follow
@@ -114,7 +115,10 @@ func (r *router) greet(to tracer.Destination, data []byte) bool {
 }
 
 // find notes that the program has found its broker, and takes back the guesses about other ports.
-func (r *router) find() {
+func (r *router) find(port uint16) {
+	if isProxys := slices.Contains(r.proxy(), int(port)); !r.found && !isProxys {
+		r.used = port
+	}
 	r.found = true
 	maps.DeleteFunc(r.ports, func(_ uint16, u use) bool { return u == guessed })
 }
@@ -123,6 +127,13 @@ func (r *router) refuse(port uint16, other wire.Protocol) {
 	if r.ports[port] = foreign; r.sought == 0 && other.Tap != nil {
 		r.sought = other.Port
 	}
+}
+
+// UsedPort returns the port at which the program has first found its broker. It is 0 if mqlab has given it the address.
+func (r *router) UsedPort() uint16 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.used
 }
 
 // Sought returns the usual port of the first other product that the program has tried to reach, or 0.

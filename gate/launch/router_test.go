@@ -72,3 +72,14 @@ func TestForeignBrokersAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestTheUsedPortIsWhereTheProgramHasFoundItsBroker(t *testing.T) {
+	t.Parallel()
+	r, told := testRouter(), testRouter()
+	r.greet(at(25672), []byte("AMQP"))
+	r.route(at(25672))
+	told.route(at(7000))
+	if r.UsedPort() != 25672 || told.UsedPort() != 0 {
+		t.Errorf("got %d, and %d for a program that was given the proxy's address", r.UsedPort(), told.UsedPort())
+	}
+}

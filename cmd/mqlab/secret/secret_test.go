@@ -127,3 +127,15 @@ func TestTokenInAPath(t *testing.T) {
 		}
 	}
 }
+
+func TestACommandForPastingHasVariablesForItsSecrets(t *testing.T) {
+	environment := []string{"DB_PASSWORD=first", "CACHE=redis://:second@host"}
+	args := []string{"--copy", "mysql://app:first@db", "--env", "REDIS=redis://:second@host", "--env", "AMQP=amqp://guest:guest@host", ""}
+	want := `--copy 'mysql://app:'"$DB_PASSWORD"'@db' --env 'REDIS='"$CACHE" --env 'AMQP=amqp://guest:guest@host' ''`
+	if words, ok := secret.New(slices.Concat(environment, args)).ForShell(args, environment); !ok || strings.Join(words, " ") != want {
+		t.Errorf("got %s and %t", words, ok)
+	}
+	if _, ok := secret.New(args).ForShell(args, nil); ok {
+		t.Error("the command counts as complete, although no variable holds its secrets")
+	}
+}

@@ -1,6 +1,7 @@
 package testcmd
 
 import (
+	"cmp"
 	"os"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -60,7 +62,7 @@ func (f *testFlags) bodyOf(text string) (string, error) {
 }
 
 // adviseOnMessage follows a baseline run in which a message has arrived, and has proved nothing.
-func (a *Tester) adviseOnMessage(t *testreport.Test) {
+func (a *Tester) adviseOnMessage(t *testreport.Test, clues explore.Clues) {
 	sc := &t.Lab.Scenario
 	if sc.Message == "" || sc.Request() != "" || t.Findings[0].Outcome != evidence.Inconclusive {
 		return
@@ -77,5 +79,6 @@ func (a *Tester) adviseOnMessage(t *testreport.Test) {
 		from = binding.Flags()
 	}
 	a.Note("  if the handler needs another body or a --header, test with real messages from your development broker:")
-	a.Note("    mqlab record --broker %s://localhost:%d %s", driver.Scheme(), products.ProtocolOf(t.Lab.Product).Port, source.Shell(from...))
+	port := cmp.Or(int(clues.BrokerPort), products.ProtocolOf(t.Lab.Product).Port)
+	a.Note("    mqlab record --broker %s://localhost:%d %s", driver.Scheme(), port, source.Shell(from...))
 }

@@ -94,7 +94,7 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 	a.adviseOnMocks(clues.Misses, failed)
 	a.adviseOnRoutes(t, clues)
 	if failed && clues.Seen != nil {
-		a.adviseOnMessage(t)
+		a.adviseOnMessage(t, clues)
 	}
 }
 

@@ -80,12 +80,17 @@ func (a *Tester) adviseOnPatterns(routes []message.Route) {
 	}
 }
 
-// commandWith returns the user's command line with more flags, each with its value.
+// commandWith returns the user's command line with more flags, each with its value. If that line could not be pasted
+// without showing a secret, it names only the flags.
 func commandWith(l *labs.Lab, flags []string) string {
 	words := withFlags(os.Args, flags)
-	shown, at := filterOf(l).HideArguments(words), subcommandAt(words)
-	shown[0], shown[at] = words[0], words[at] // a mask here would give away a password such as "test"
-	return source.Printable(lineBreaks.Replace(source.Shell(shown...)), ' ')
+	at := 1 + subcommandAt(words) // a variable for mqlab's own words would give away a password such as "test"
+	rest, ok := filterOf(l).ForShell(words[at:], os.Environ())
+	line := source.Shell(words[:at]...) + " " + strings.Join(rest, " ")
+	if !ok {
+		line = "your command, with " + source.Shell(flags...)
+	}
+	return source.Printable(lineBreaks.Replace(line), ' ')
 }
 
 func subcommandAt(args []string) int {

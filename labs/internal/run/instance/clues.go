@@ -27,6 +27,8 @@ type Clues struct {
 	Sought    int      // the usual port of another product that the program has tried to reach
 	Unmocked  string   // why the program cannot use a mock
 	Denied    []uint16 // the ports of another broker that the program has tried
+	// BrokerPort is where the program expects its broker, or 0.
+	BrokerPort uint16
 	// Rows counts the rows of a probe that shows no message of the test, and Row is the first.
 	Rows int
 	Row  string
@@ -46,6 +48,9 @@ func (s *Supervisor) Clues(course *history.Course) Clues {
 	}
 	course.Unconnected, course.Foreign = s.launcher.Accepted() == 0, s.launcher.Foreign()
 	c := Clues{Exits: s.exits, Exit: s.lastEnd, Denied: s.launcher.Denied(), Sought: s.launcher.Sought()}
+	if l, learns := s.launcher.(portLearner); learns {
+		c.BrokerPort = l.UsedPort()
+	}
 	if err := s.launcher.Unmocked(); err != nil {
 		c.Unmocked = err.Error()
 	}
