@@ -150,7 +150,7 @@ func (k ProbeKind) PasswordVariable() string {
 // noPassword is the error for a password in a lab, because every run folder keeps a copy of the
 // lab.
 const noPassword = "an address with a password would be kept with every run: " +
-	"set PGPASSWORD for PostgreSQL, MYSQL_PWD, REDISCLI_AUTH or MONGODB_PASSWORD, or use exec: COMMAND"
+	"keep only the user in it, and pass --login USER:PASSWORD, or set PGPASSWORD, MYSQL_PWD, REDISCLI_AUTH or MONGODB_PASSWORD"
 
 func (c *checker) probe(at, text string) {
 	c.refuse(hasPassword(text), at, noPassword)

@@ -63,7 +63,7 @@ func (s *surroundings) start(ctx context.Context, sc labs.Scenario, p wire.Proto
 		err = s.SetUp(ctx, &test, run.Patience(&sc), p, broker.Address.URL())
 	}
 	test.Env, sc.Test = slices.Concat(test.Env, s.Env()), &test
-	return probe.Through(ctx, s.Fence, s.Clock, s.Env()), &sc, err
+	return probe.SeedingWith(probe.Through(ctx, s.Fence, s.Clock, s.Env()), test.Env), &sc, err
 }
 
 // serve calls f for as long as the servers run. The end of a server comes before any error of f.

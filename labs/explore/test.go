@@ -24,6 +24,7 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/reuse"
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/sent"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 	"github.com/mqlab/mqlab/labs/internal/topology"
 	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/propose"
@@ -77,6 +78,7 @@ func (t *Test) Run(ctx context.Context) (*Result, error) {
 // perform runs the test's servers and the engine on this machine. command is the program's command line.
 func (t *Test) perform(ctx context.Context, command []string, reserve func(int64) (int64, error)) (result *Result, _ error) {
 	test := t.Lab.Scenario.Test
+	ctx = connect.WithLogin(ctx, connect.Login(t.Protocol.Login))
 	t.topology, t.misses = new(topology.Memory), new(misses)
 	defer func() { t.addLearned(result) }()
 	freeport.ReserveMentioned(slices.Concat(command, os.Environ(), test.Env, test.Probes(), []string{test.Request})...)

@@ -43,11 +43,11 @@ func Check(ctx context.Context, p labs.Probe) error {
 	return err
 }
 
-// withHint names the password's variable in the error of a login.
+// withHint tells the user how to give the password if a login has failed.
 func withHint(p labs.Probe, err error) error {
 	name := p.Kind.PasswordVariable()
 	if name != "" && connect.Refused(err) {
-		return fmt.Errorf("%w; the password comes from %s", err, name)
+		return fmt.Errorf("%w; pass the address's user with --login USER:PASSWORD, or set %s", err, name)
 	}
 	return err
 }

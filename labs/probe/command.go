@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -39,9 +40,17 @@ func NotingReads(ctx context.Context, note func(path string)) context.Context {
 	return context.WithValue(ctx, readsKey{}, note)
 }
 
+type seedEnvKey struct{}
+
+// SeedingWith returns a context in which the command of a seed gets further variables.
+func SeedingWith(ctx context.Context, env []string) context.Context {
+	return context.WithValue(ctx, seedEnvKey{}, env)
+}
+
 func seedCommand(ctx context.Context, p labs.Probe) error {
 	via := passageOf(ctx)
-	t := tracer.Options{Command: []string{"sh", "-c", p.Target}, Env: via.env}
+	env, _ := ctx.Value(seedEnvKey{}).([]string)
+	t := tracer.Options{Command: []string{"sh", "-c", p.Target}, Env: slices.Concat(env, via.env)}
 	return via.fence.Escort(t, func(t tracer.Options) (error, error) { return via.run(ctx, t, io.Discard) })
 }
 

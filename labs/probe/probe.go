@@ -45,7 +45,7 @@ func Read(ctx context.Context, p labs.Probe) ([]string, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	rows, err := read(ctx, p)
+	rows, err := read(ctx, connect.LoginOf(ctx).Complete(p))
 	if err != nil {
 		return nil, fmt.Errorf("probe %q: %w", p.Text, withHint(p, err))
 	}
@@ -66,7 +66,7 @@ func Write(ctx context.Context, text string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	if err := seed(ctx, p); err != nil {
+	if err := seed(ctx, connect.LoginOf(ctx).Complete(p)); err != nil {
 		return fmt.Errorf("seed %q: %w", text, withHint(p, err))
 	}
 	return nil

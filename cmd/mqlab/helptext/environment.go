@@ -27,7 +27,7 @@ func Variables(drivers []brokers.Driver) []Variable {
 		{[]string{compose.EnvChoice}, "default for `--broker`, as a comma-separated list; put addresses with passwords here"},
 		{[]string{"MQLAB_ALLOW_PORTS"}, "ports of other brokers that your program may reach, such as `9092,1883`"},
 		{[]string{"MQLAB_LINUX_EXECUTABLE"}, "the static Linux mqlab that runs inside a service's container (default: mqlab finds it)"},
-		{[]string{"MQLAB_LOGIN"}, "default for `--login`, also for labs: USER:PASSWORD of a program that logs in with SCRAM"},
+		{[]string{"MQLAB_LOGIN"}, "default for `--login`, also for labs: USER:PASSWORD for the program's database, or for a broker with SCRAM"},
 		{[]string{"MQLAB_SECRET_1"}, "a secret that a saved lab needs and that had no variable; further secrets have further numbers"},
 		{[]string{"MQLAB_STATE"}, "folder that records kept brokers and killed runs (default `~/.local/state/mqlab`)"},
 		{[]string{"MQLAB_SANDBOX_FILES"}, "`copy` makes the sandbox work on a copy of the working folder, even where it could use an overlay"},

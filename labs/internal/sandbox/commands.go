@@ -68,19 +68,26 @@ var usesDatabaseURL = lazy.Regexp(`\$(` + databaseURL + `\b|\{` + databaseURL + 
 func (s *Sandbox) SetUp(ctx context.Context) error {
 	ctx, cancel := s.Context(ctx)
 	defer cancel()
-	if lacksURL := usesDatabaseURL().MatchString(s.Test.Setup) && !s.isSet(databaseURL); lacksURL && s.env == nil && s.files != nil {
+	wantsURL := usesDatabaseURL().MatchString(s.Test.Setup + " " + s.Seed)
+	if lacksURL := wantsURL && !s.isSet(databaseURL); lacksURL && s.env == nil && s.canRunProgram() {
 		if address := s.firstLogin(ctx); address != "" {
 			s.env = []string{databaseURL + "=" + address}
 			s.Say("setup", "gets "+s.env[0]+", to which the program connects")
 		}
 	}
 	s.setup.Fence, s.setup.Clock = s.Fence, s.Clock()
-	err := s.setup.Start(ctx, &labs.Test{Setup: s.Test.Setup, Env: slices.Concat(s.Test.Env, s.Env(), s.env)}, s.Patience)
+	err := s.setup.Start(ctx, &labs.Test{Setup: s.Test.Setup, Env: s.setupEnv()}, s.Patience)
 	s.notes.mu.Lock()
 	s.notes.refused = nil
 	s.notes.mu.Unlock()
 	return cmp.Or(s.Check(ctx), err)
 }
+
+// setupEnv returns the additional variables of the set-up and the seeds.
+func (s *Sandbox) setupEnv() []string { return slices.Concat(s.Test.Env, s.Env(), s.env) }
+
+// canRunProgram is false for a program in a container.
+func (s *Sandbox) canRunProgram() bool { return s.files != nil && len(s.Test.Command) > 0 }
 
 // firstLogin runs the program until it logs in to a database, and returns the URL of that database, or "".
 func (s *Sandbox) firstLogin(ctx context.Context) string {

@@ -71,3 +71,10 @@ func TestAnyOtherAddressOfACommandIsFixed(t *testing.T) {
 		})
 	}
 }
+
+func TestASeedGetsTheVariablesOfTheSetUp(t *testing.T) {
+	t.Chdir(t.TempDir())
+	w := openWorld(t, configOf(labs.Test{Env: []string{"DATABASE_URL=sqlite:shop.db"}}))
+	w.write("exec: echo $DATABASE_URL >seen")
+	w.expect("exec: cat seen", "sqlite:shop.db")
+}

@@ -45,7 +45,7 @@ import (
 type Config struct {
 	Test     *labs.Test
 	Seed     string
-	Login    string // USER:PASSWORD, for SCRAM
+	Login    string // USER:PASSWORD
 	Patience time.Duration
 	// Brokers may be nil. The caller then passes a broker to Connect, and snapshots leave it out.
 	Brokers *Brokers
@@ -184,10 +184,15 @@ func (s *Sandbox) prepareDatabases() error {
 		if u.Kind == labs.ProbeRedis {
 			a.Database = "0"
 		}
-		if server := s.network.Server(u.Server()); server != nil {
-			if err := server.Prepare(s.ctx, a); err != nil {
-				return err
-			}
+		server := s.network.Server(u.Server())
+		if server == nil {
+			continue
+		}
+		if s.canRunProgram() && server.CouldAskProgram(s.ctx, a) {
+			s.firstLogin(s.ctx) // that login makes the copy
+		}
+		if err := server.Prepare(s.ctx, a); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -216,7 +221,7 @@ func (s *Sandbox) isSet(name string) bool {
 // Context returns a context in which probes, seeds and the readers of stores see the sandbox, and which ends if the
 // sandbox fails. Get a new one after Restore.
 func (s *Sandbox) Context(ctx context.Context) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancel(probe.Through(ctx, s.Fence, s.Clock(), s.Env()))
+	ctx, cancel := context.WithCancel(probe.SeedingWith(probe.Through(ctx, s.Fence, s.Clock(), s.Env()), s.setupEnv()))
 	stop := context.AfterFunc(s.ctx, cancel)
 	return ctx, func() {
 		stop()

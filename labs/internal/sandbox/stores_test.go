@@ -245,7 +245,7 @@ func TestRefusedCopies(t *testing.T) {
 	address := original(t, labs.ProbeRedis)
 	u, _ := database.ParseURL(address)
 	execute(t.Context(), t, address, "SET name theirs")
-	for client, want := range map[string]string{"redis://" + u.Host: "add --copy", address: "too large for a copy"} {
+	for client, want := range map[string]string{"redis://" + u.Host: "add --login", address: "too large for a copy"} {
 		w := openWorld(t, configOf(labs.Test{}))
 		w.network.Logins.Largest = 1000
 		_, failed := w.try(client + ": GET name")

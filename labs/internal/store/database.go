@@ -89,7 +89,9 @@ func (d *database) logIn(ctx context.Context, c Config) error {
 		}
 		return err
 	}
-	ways, err := login.Variables(append(dotenv.Read(), c.Env...)).Find(ctx, d.target, d.login, c.Probes)
+	own := d.login
+	own.Password = cmp.Or(own.Password, connect.LoginOf(ctx).PasswordOf(own.Kind, own.User))
+	ways, err := login.Variables(append(dotenv.Read(), c.Env...)).Find(ctx, d.target, own, c.Probes)
 	if err != nil {
 		return err
 	}
@@ -112,7 +114,7 @@ func (d *database) logIn(ctx context.Context, c Config) error {
 		}
 	}
 	if connect.Refused(err) {
-		return fmt.Errorf("log in: %w; put this server's URL with its password into any variable", err)
+		return fmt.Errorf("log in: %w; pass --login USER:PASSWORD, or put this server's URL with its password into any variable", err)
 	}
 	return fmt.Errorf("log in: %w", err)
 }

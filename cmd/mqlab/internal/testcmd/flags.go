@@ -102,7 +102,8 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.composeFile, "compose-file", "", "the compose `FILE` (default: the file that docker compose finds)")
 	s.StringVar(&f.image, "image", "", "test a container of `IMAGE`, as with --compose")
 	s.StringArrayVar(&f.create, "create", nil, "also create the queue, exchange or topic `NAME`, such as a topic that the program publishes to")
-	s.StringVar(&f.login, "login", "", "`USER:PASSWORD` of a program that logs in with SCRAM (default: $"+products.EnvLogin+")")
+	s.StringVar(&f.login, "login", "", "`USER:PASSWORD` of the program: for the copy of its database, for the seeds and probes with that user, "+
+		"and for a broker with SCRAM (default: $"+products.EnvLogin+")")
 	s.StringArrayVar(&f.Only, "only", nil, "try only the faults whose names contain `TEXT`, such as 'before the ack'")
 	s.StringSliceVar(&f.Allow, "allow", nil, "do not count `OUTCOME` as a failure: duplicated, lost or reordered")
 	s.StringVar(&f.accept, "accept", "", "do not count the known failures in `FILE`, which has a line 'OUTCOME: FAULT' for each")

@@ -3,6 +3,7 @@ package database
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/url"
@@ -12,6 +13,7 @@ import (
 	"sync"
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 // Logins is what a test tells about the user's databases.
@@ -24,6 +26,15 @@ type Logins struct {
 	Largest int64
 
 	used sync.Map // each URL of Copies that has been copied
+	told sync.Map // the password that a client has given for each Account
+}
+
+// passwordOf returns the password of an account as far as it is known, or "".
+func (l *Logins) passwordOf(kind labs.ProbeKind, a Account) string {
+	if told, found := l.told.Load(a); found {
+		return told.(string)
+	}
+	return cmp.Or(a.Password, connect.Login(l.Login).PasswordOf(kind, a.User))
 }
 
 // URL is the address of a database.
@@ -115,7 +126,8 @@ func (l *Logins) Unused() []URL {
 func (l *Logins) Check(ctx context.Context) error {
 	for _, u := range l.Copies {
 		s := New(Config{Kind: u.Kind, Logins: l})
-		if _, err := s.weigh(ctx, sourceAt(u, u.Account().Database)); err != nil {
+		_, err := s.namedSource(ctx, u, Account{Database: u.Account().Database})
+		if mayAskProgram := u.Kind == labs.ProbePostgres && errors.Is(err, errNoPassword); err != nil && !mayAskProgram {
 			return fmt.Errorf("--copy: read the %s at %s%s: %w", u.Kind, u.Server(), u.Path, err)
 		}
 	}

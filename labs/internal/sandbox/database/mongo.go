@@ -110,7 +110,7 @@ func (m mongodb) admit(ctx context.Context, a Account) error {
 			return err
 		}
 		if a.Password == "" {
-			return fmt.Errorf("the user %q logs in with SCRAM, for which the server must know the password; pass both in the URL of --copy, or with --login", a.User)
+			return fmt.Errorf("the user %q logs in with SCRAM, for which the server must know the password; add --login %[1]s:PASSWORD", a.User)
 		}
 		return db.RunCommand(ctx, document("createUser", a.User, "pwd", a.Password, "roles", bson.A{document("role", "root", "db", "admin")})).Err()
 	})

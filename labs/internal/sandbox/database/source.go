@@ -22,6 +22,7 @@ import (
 var (
 	errAbsent     = errors.New("the server has no such database")
 	errNoOriginal = errors.New("there is nothing to copy")
+	errNoPassword = errors.New("mqlab lacks the password")
 	errTooLarge   = errors.New("too large for a copy")
 )
 
@@ -113,7 +114,7 @@ func (s *Server) sourceOf(ctx context.Context, a Account) (from source, err erro
 	answers := s.answers(ctx)
 	if u, found := chooseCopy(s.Logins.Copies, s.Config, a.Database, answers); found {
 		s.Logins.used.Store(u, true)
-		if from, err = s.weigh(ctx, sourceAt(u, a.Database)); err != nil {
+		if from, err = s.namedSource(ctx, u, a); err != nil {
 			return from, err
 		}
 		return from, checkName(u, a.Database)
@@ -121,7 +122,7 @@ func (s *Server) sourceOf(ctx context.Context, a Account) (from source, err erro
 	if !answers {
 		return from, errNoOriginal
 	}
-	l := login.Login{Kind: s.Kind, User: a.User, Password: a.Password, Database: a.Database}
+	l := login.Login{Kind: s.Kind, User: a.User, Password: s.Logins.passwordOf(s.Kind, a), Database: a.Database}
 	ways, err := login.Variables(s.Logins.Variables).Find(ctx, s.Original, l, s.Logins.Probes)
 	for _, way := range ways {
 		for _, password := range way.Passwords {
@@ -135,9 +136,40 @@ func (s *Server) sourceOf(ctx context.Context, a Account) (from source, err erro
 	if a.User != "" {
 		example.User = url.User(a.User)
 	}
-	return from, fmt.Errorf("a server answers there, and mqlab cannot log in to copy it; "+
-		"add --copy '%s' with the password in that URL, or start empty with --server %s: %w",
-		example, s.Kind, err)
+	if refusesLogin(err) {
+		return from, fmt.Errorf("a server answers there, and %w to copy it; add --login %s:PASSWORD, or start empty with --server %s: %w",
+			errNoPassword, s.userOf(a), s.Kind, err)
+	}
+	return from, fmt.Errorf("a server answers there, and mqlab cannot log in to copy it; add --copy '%s' with a login that works, "+
+		"or start empty with --server %s: %w", example, s.Kind, err)
+}
+
+// refusesLogin takes the error of a measurement, which begins with a login.
+func refusesLogin(err error) bool { return err != nil && connect.Refused(connect.Error{Err: err}) }
+
+// userOf returns the user of an account as --login needs it.
+func (s *Server) userOf(a Account) string {
+	if s.Kind == labs.ProbeRedis {
+		return cmp.Or(a.User, "default")
+	}
+	return cmp.Or(a.User, "USER")
+}
+
+// namedSource logs in to a URL of --copy. A URL without a password may use that of a client who is the same user.
+func (s *Server) namedSource(ctx context.Context, u URL, client Account) (source, error) {
+	from, named := sourceAt(u, client.Database), u.Account()
+	if named.Password != "" {
+		return s.weigh(ctx, from)
+	}
+	if client.User != named.User {
+		client = named
+	}
+	from.password = s.Logins.passwordOf(s.Kind, client)
+	from, err := s.weigh(ctx, from)
+	if refusesLogin(err) {
+		err = fmt.Errorf("%w for --copy; add --login %s:PASSWORD: %w", errNoPassword, s.userOf(named), err)
+	}
+	return from, err
 }
 
 // checkName keeps a real database from being copied for a user who has named another, such as an anonymized one.
