@@ -52,6 +52,8 @@ type Difference struct {
 	Tied bool `json:"tied,omitempty"`
 	// Whole is set if an experiment has a row, a call or an event too many or too few, and not just another value.
 	Whole bool `json:"whole,omitempty"`
+	// FromPool is set if a message has taken a further row of a pool, such as a second seat.
+	FromPool bool `json:"fromPool,omitempty"`
 	// Spare is set if a message without a fault leaves the place empty, like a count of retries.
 	Spare bool `json:"spare,omitempty"`
 	// Want and Got hold a value or a row without and with the fault, cut around the place where they differ. One of

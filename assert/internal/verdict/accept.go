@@ -65,6 +65,13 @@ func acceptedUntried(h *history.History, names []string, o evidence.Outcome) boo
 	})
 }
 
+// wasCalledLoss reports whether a message of a trial has taken a second item from a pool. Earlier releases called that a loss.
+func (v *view) wasCalledLoss(trial int) bool {
+	return slices.ContainsFunc(v.own[trial], func(m *history.Message) bool {
+		return slices.ContainsFunc(m.Differences, func(d history.Difference) bool { return d.FromPool })
+	})
+}
+
 // isRace reports whether two handlers may have worked at once in a trial. A crash never excuses that.
 func isRace(t *history.Trial) bool {
 	switch kind := t.FaultKind(); {

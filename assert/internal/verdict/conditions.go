@@ -40,13 +40,16 @@ func (v *view) tolerates(fault string, o evidence.Outcome) string {
 	if v.Course.Stage == history.Baseline {
 		return ""
 	}
-	for _, t := range v.Trials {
+	for i, t := range v.Trials {
 		if t.Fault.Name != fault {
 			continue
 		}
 		for _, name := range append(t.Fault.Names(), t.Covers...) {
 			if by := v.Setup.Choice.Tolerates(name, o); by != "" {
 				return by
+			}
+			if o == evidence.Duplicated && v.wasCalledLoss(i) && v.Setup.Choice.Tolerates(name, evidence.Lost) == "--accept" {
+				return "--accept"
 			}
 		}
 	}

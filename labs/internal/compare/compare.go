@@ -138,13 +138,11 @@ func (c *comparison) table(p TableID) Table {
 }
 
 func (c *comparison) compareRows(p TableID) {
-	t, want, got := c.table(p), c.want.rows[p], c.got.rows[p]
+	t := c.table(p)
+	want, got := c.withoutSecondItems(p)
 	pairs, missing, extra := pairUp(unmatched(want, got, t.Repeats), unmatched(got, want, t.Repeats))
-	isShifted := c.addSecondItems(p)
 	for _, pair := range pairs {
-		if passedOn := pair[0].owner != pair[1].owner; !isShifted || !passedOn {
-			c.compareValues(pair[0], pair[1])
-		}
+		c.compareValues(pair[0], pair[1])
 	}
 	for _, r := range missing {
 		c.addMissing(r)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/internal/units"
@@ -120,5 +121,40 @@ func checkCounts(t *testing.T, h *history.History, d *report.Document) {
 	n, _ := fmt.Sscanf(line, "NOT SAFE: %d defect, found by %d of %d fault", &saidDefects, &saidFailed, &saidTried) // n tells how far it matches
 	if n > 0 && saidDefects != defects || n == 3 && (saidFailed < failed || saidTried != tried) {
 		t.Errorf("%d defects were found by %d of %d faults, but the last line is %q", defects, failed, tried, d.Test.LastLine)
+	}
+}
+
+// beforeTheAck returns the history of a recording, and the index of its crash before the ack.
+func beforeTheAck(t *testing.T, name string) (_ *history.History, trial int) {
+	t.Helper()
+	recording, err := readRecording("testdata", name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, _, err := reportOf(recording)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h, slices.IndexFunc(h.Trials, func(t history.Trial) bool { return t.Fault.Name == "before the ack" })
+}
+
+// The crash adds an event, and also replaces the labels of a row.
+func TestAFaultThatDoesTwoKindsOfHarmNeedsBothAllowed(t *testing.T) {
+	t.Parallel()
+	h, crash := beforeTheAck(t, "redelivery-harms-thrice")
+	for allowed, fails := range map[string]bool{"lost": true, "duplicated": true, "lost duplicated": false} {
+		h.Setup.Choice.Allow = strings.Fields(allowed)
+		if f := assert.Findings(h)[crash]; f.Fails() != fails {
+			t.Errorf("with --allow %s, the finding is %s", allowed, &f)
+		}
+	}
+}
+
+func TestAnOlderAcceptFileStillCoversASecondItem(t *testing.T) {
+	t.Parallel()
+	h, crash := beforeTheAck(t, "redelivery-takes-second-seat")
+	h.Setup.Choice.Accept = []string{"lost: before the ack"}
+	if f := assert.Findings(h)[crash]; f.Outcome != evidence.Duplicated || f.Fails() {
+		t.Errorf("the finding is %s", &f)
 	}
 }

@@ -43,9 +43,8 @@ cases:
     why: After a crash before the ack, the order gets a second seat.
     truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'seats.py:11'}
     run: |
-      sqlite 'CREATE TABLE seats (seat INTEGER PRIMARY KEY, owner);
-        WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n LIMIT 3000) INSERT INTO seats (seat) SELECT i FROM n'
-      orders --fail-fast -- python seats.py
+      sqlite 'CREATE TABLE seats (seat INTEGER PRIMARY KEY, owner)'
+      orders --seed 'shop.db: INSERT INTO seats (owner) VALUES (NULL), (NULL), (NULL)' --fail-fast -- python seats.py
   copied-values-stay-hidden:
     why: A crash between the two commits leaves the visit without its phone number and its note, which no report may show.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'patients.py:11'}
