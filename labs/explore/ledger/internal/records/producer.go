@@ -26,6 +26,9 @@ type producer struct {
 	call *apiCall // nil unless the command is connected to the program
 	// fetching is set once the worker may have begun to fetch a job. Until then, all unusual requests are the API's.
 	fetching bool
+	// pushable holds the connections on which the worker has spoken a protocol such as NATS, whose server may push a job
+	// at any time.
+	pushable map[string]bool
 }
 
 // apiCall lasts from the command's first connection to the program until the command's end.
@@ -104,15 +107,20 @@ func (r Recorder) produces(m moment.Moment, data []byte) bool {
 	if isNew := p.Ports == nil && len(r.messages) == 0; isNew {
 		p.learn(m, data)
 	}
-	call := p.call
-	if call == nil || call.to != r.By {
-		return false
+	byAPI := p.call != nil && p.call.to == r.By && r.isStepOfCall(m, data)
+	if !byAPI && m.Verb == moment.Send && !answersInTurn(m) {
+		p.pushable[m.Connection] = true
 	}
+	return byAPI
+}
+
+func (r Recorder) isStepOfCall(m moment.Moment, data []byte) bool {
+	p, call := &r.producer, r.producer.call
 	mentions := call.job.Owed > 0 && slices.Contains(m.About, call.job.Number)
 	workerRests := !p.fetching && !r.By.InHand()
 	byAPI := mentions || workerRests && !p.isUsual(m, data)
 	call.written = call.written || mentions
-	call.asked[m.Connection] = byAPI && answersInTurn(m)
+	call.asked[m.Connection] = byAPI && !p.pushable[m.Connection]
 	return byAPI
 }
 
@@ -121,9 +129,6 @@ func (p *producer) learn(m moment.Moment, data []byte) {
 	if m.Verb != moment.Send || m.Upkeep || m.Begins() || m.Commits() {
 		return
 	}
-	if p.Usual == nil {
-		p.Usual = map[string]bool{}
-	}
 	p.Usual[m.ToQueue(data).Name()] = true
 }
 
@@ -131,7 +136,7 @@ func (p *producer) isUsual(m moment.Moment, data []byte) bool {
 	return m.Verb == moment.Send && p.Usual[m.ToQueue(data).Name()]
 }
 
-// answersInTurn is false for a server such as NATS, which may push a job on the connection of any request.
+// answersInTurn reports whether a request's protocol is known to have nothing but answers.
 func answersInTurn(m moment.Moment) bool { return m.SQL || m.Redis || m.MongoDB || units.InHTTP(m) }
 
 // answersAPI reports whether data from a server goes to the API. It may then show a job's number without being the job.

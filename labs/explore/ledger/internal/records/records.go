@@ -85,6 +85,7 @@ func New(c *Config, matcher *probe.Matcher, lock sync.Locker) *Records {
 		delivered: map[[sha256.Size]byte]bool{},
 		greetings: map[string]bool{},
 		open:      map[any]staged{},
+		producer:  producer{API: API{Usual: map[string]bool{}}, pushable: map[string]bool{}},
 		mode:      modeOf(c.Source),
 		lock:      lock,
 		config:    c,
