@@ -9,6 +9,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -25,8 +26,8 @@ func TestMessageIsNotBlamedForUnreadableWork(t *testing.T) {
 			History:  h,
 			Lab:      &labs.Lab{Product: "rabbitmq", Scenario: labs.Scenario{Message: "order-{n}"}},
 			Findings: []evidence.Finding{{Outcome: evidence.Inconclusive}},
-		})
-		if blamed := strings.Contains(text.String(), "another body"); blamed == unreadable {
+		}, explore.Clues{BrokerPort: 25672})
+		if blamed := strings.Contains(text.String(), "record --broker amqp://localhost:25672"); blamed == unreadable {
 			t.Errorf("with unreadable = %v, the advice is %q", unreadable, text.String())
 		}
 	}

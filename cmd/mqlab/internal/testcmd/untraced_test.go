@@ -9,7 +9,7 @@ import (
 func TestWordsOnAMac(t *testing.T) {
 	t.Parallel()
 	why := errors.New("tracing needs Linux")
-	args := []string{"test", "--message", "a {n}", "--", "python3", "consumer.py"}
+	args := []string{"test", "--message", "'a {n}'", "--", "python3", "consumer.py"}
 	for text, wants := range map[string][]string{
 		untracedWarning(why, "", args, 2): {
 			"cannot see the program's writes", "\n  mqlab test --message 'a {n}' --compose SERVICE\n",
