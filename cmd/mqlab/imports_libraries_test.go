@@ -104,7 +104,7 @@ func fences() map[string][]string {
 		"github.com/goccy/go-yaml":            {"mqlab/labs", "mqlab/compose/container", "mqlab/cmd/mqlab/internal/corpus"},
 		"github.com/google/jsonschema-go":     {"mqlab/labs", "mqlab/assert", "mqlab/cmd/mqlab/report"},
 		"github.com/prometheus/client_golang": {"mqlab/brokers/pulsar"},
-		"google.golang.org/protobuf":          {"mqlab/brokers/wire/pulsar"},
+		"google.golang.org/protobuf":          {"mqlab/brokers/wire/pulsar", "mqlab/labs/internal/sandbox/registry"},
 	}
 	for _, p := range products.All() {
 		homes[p.Client] = append(homes[p.Client], "mqlab/brokers/"+p.Driver.Name(), "mqlab/brokers/wire/"+p.Driver.Name(), "mqlab/brokers/standin", "mqlab/labs/explore") // the engine's tests contain programs
