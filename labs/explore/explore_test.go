@@ -275,6 +275,16 @@ func TestIgnoredSIGTERMCostsTheGracePeriodOnce(t *testing.T) {
 	})
 }
 
+func TestAFirstMessageThatKeepsComingBackEndsTheTestEarly(t *testing.T) {
+	givesBack := func(p *runtest.Process, _ string) { p.Sleep(100 * time.Millisecond) } // it stays in hand, and so comes again
+	inWorld(t, &runtest.World{Handle: givesBack}, func(t *testing.T, e *Engine) {
+		stall := runEngine(t, e).History.Trials[0].Stall
+		if stall == nil || stall.Circling == nil || stall.Waited > timing.DefaultPatience/2 {
+			t.Errorf("the baseline run has the stall %+v", stall)
+		}
+	})
+}
+
 func TestWorstProbeWins(t *testing.T) {
 	alsoMails := func(p *runtest.Process, id string) {
 		p.Insert("mails", id)

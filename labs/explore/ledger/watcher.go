@@ -102,7 +102,9 @@ func (w Watcher) Write(b []byte) (int, error) {
 		outputs[step] = cmp.Or(outputs[step], &launch.Tail{})
 		outputs[step].Write(b) //nolint:errcheck // never fails
 		by.Output.Write(b)     //nolint:errcheck // as above
-		by.PrintedAtWork = by.Used
+		if by.PrintedAtWork = by.Used; by.Used {
+			by.AtWork.Write(b) //nolint:errcheck // as above
+		}
 		if r.Current.Struck() && !by.Retiring && by.Ready {
 			r.Current.Reaction.Write(b) //nolint:errcheck // as above
 		}

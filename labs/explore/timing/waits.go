@@ -19,6 +19,11 @@ func ShortPatience(p *history.Profile) time.Duration { return healthyWork + heal
 // outlasts the 30 s after which Kafka Streams commits.
 func FirstCommit(patience time.Duration) time.Duration { return patience / patienceShare }
 
+// Refusing returns how long a program may keep giving its first message back, as it might while it warms up.
+func Refusing(patience time.Duration) time.Duration {
+	return patience / (DefaultPatience / GuessAfter)
+}
+
 // Misled returns how long a program may read only other queues.
 func Misled(patience time.Duration) time.Duration { return min(GuessAfter, patience/patienceShare) }
 

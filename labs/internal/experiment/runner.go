@@ -108,6 +108,9 @@ func (r *runner) work(ctx context.Context) {
 	if e == nil {
 		return
 	}
+	if e.known.Erased != nil { // every experiment has a restart, so this one is likely to fail
+		r.suspect(e)
+	}
 	c := &chain{runner: r}
 	c.play(ctx, e)
 	if cap(r.slots) > 1 { // a single world is needed for the references
@@ -266,7 +269,7 @@ func (r *runner) end(ctx context.Context, e *entry, t *trial) {
 	}
 	f := t.Result
 	if f.Fails() && f.Outcome == evidence.Lost && !r.restarted.Swap(true) {
-		r.checkRestart(ctx)
+		r.checkRestart(ctx, e)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -281,9 +284,9 @@ func (r *runner) end(ctx context.Context, e *entry, t *trial) {
 	}
 }
 
-func (r *runner) checkRestart(ctx context.Context) {
+func (r *runner) checkRestart(ctx context.Context, e *entry) {
 	r.erased = r.test.judge.ErasedByRestart(r.test.reference(ctx))
-	if r.erased != nil {
+	if warned := e.known.Erased != nil; r.erased != nil && !warned {
 		r.test.Progress(progress.Progress{Phase: progress.Warning, Name: history.ErasedByRestart(r.erased)})
 	}
 }

@@ -38,6 +38,7 @@ type Knowledge struct {
 	Sending     time.Duration // the time that a message takes to send
 	LastLine    moment.Line   // the latest moments without a fault
 	EventServer string        // see probes.Prober
+	Erased      []string      // the places that the survey's restart has emptied
 	Tallies     []string      // see upkeep.tallies
 }
 
@@ -54,9 +55,9 @@ func (p *Parts) knowledge() (k Knowledge, err error) {
 	k.Ledger, k.Clock, k.Waits, k.Background = new(p.Ledger.Knowledge()), p.Clock.Facts(), p.Waiter.Known, p.Profiler.Background
 	k.LastLine = ledger.Read(p.Ledger, func(r *ledger.Records) moment.Line { return r.Trials[0].Line })
 	k.RowsLast, k.Sending, k.EventServer = p.Prober.Retention.Lasted, p.Feeder.Took(), p.Prober.EventServer()
-	k.Tallies = p.known.Tallies
+	k.Tallies, k.Erased = p.known.Tallies, p.known.Erased
 	if !p.known.Surveyed() { // all runs that are compared must leave out the same
-		k.Tallies = p.upkeep.tallies()
+		k.Tallies, k.Erased = p.upkeep.tallies(), p.erased
 	}
 	if k.Footprint = p.known.Footprint; k.Footprint == nil {
 		k.Footprint, err = p.footprint.Save()

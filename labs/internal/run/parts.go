@@ -137,6 +137,7 @@ type Parts struct {
 	data      *protect.Data // nil if the guard has nothing to protect, and nothing to learn
 	client    *request.Client
 	upkeep    upkeep
+	erased    []string // see Knowledge
 }
 
 // NewParts creates the records of a run, from which the caller can make its footprint and its way. Call Assemble next.

@@ -31,7 +31,10 @@ func Survey(ctx context.Context, w World, k Knowledge) (learned Knowledge, r Rec
 }
 
 func (r *running) survey(ctx context.Context) error {
-	steps := []func(context.Context) error{r.Profiler.Run, r.footprint.Watch, r.checkProbes, r.Profiler.LearnEvents, r.shortenPolls, r.footprint.StartAgain}
+	r.watch.begin()
+	steps := []func(context.Context) error{
+		r.Profiler.Run, r.footprint.Watch, r.checkProbes, r.requireValidMessage, r.Profiler.LearnEvents, r.shortenPolls, r.startAgain,
+	}
 	if r.Scenario.Supply() > 0 {
 		steps = []func(context.Context) error{r.shortenPolls, r.Profiler.RunSingle, r.checkProbes}
 	}

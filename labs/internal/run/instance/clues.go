@@ -107,7 +107,9 @@ func (s *Supervisor) Unfinished() string {
 			return ""
 		}
 		text := "the first message is not finished yet; so far mqlab has seen: " + strings.Join(steps, ", ")
-		if last := s.Hide.LastLine(r.Latest()); last != "" {
+		if exception := s.Hide.Exception(r.Instances); exception != "" {
+			text += "; the program has reported: " + exception
+		} else if last := s.Hide.LastLine(r.Latest()); last != "" {
 			text += "; the program's last line: " + last
 		}
 		return text

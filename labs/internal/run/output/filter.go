@@ -70,6 +70,16 @@ func (f Filter) Errors(instances []*ledger.Instance) (all []string) {
 	return all
 }
 
+// Exception returns the first exception that the program has printed since it got a message, or "".
+func (f Filter) Exception(instances []*ledger.Instance) string {
+	for _, i := range instances {
+		if exception, _ := Errors(string(i.AtWork), ""); exception != "" {
+			return fmt.Sprintf("%.300s", f.Text(strings.TrimSpace(exception)))
+		}
+	}
+	return ""
+}
+
 // Trace returns the latest error of an instance in full.
 func (f Filter) Trace(i *ledger.Instance) string { return f.Text(i.Output.Trace()) }
 

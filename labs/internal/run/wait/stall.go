@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -70,12 +71,13 @@ func (f *finish) hopeless() bool {
 	return read.Any(f.Ledger, ledger.MessagesOf(f.trials), circles)
 }
 
-// baselineFails reports whether the program ends at every start, or has set all messages of the baseline run aside.
+// baselineFails reports whether the program ends at every start, keeps giving its first message back, or has set all
+// messages of the baseline run aside.
 func (f *finish) baselineFails(ctx context.Context) bool {
 	switch {
 	case !f.inBaseline():
 		return false
-	case f.exits.futile >= timing.FutileStarts:
+	case f.exits.futile >= timing.FutileStarts, f.refusesFirstMessage():
 		return true
 	case f.Clock.Since(f.outlook.Moved) < timing.PeekAfter, ledger.Read(f.Ledger, f.deadLetters) == "":
 		return false
@@ -84,6 +86,18 @@ func (f *finish) baselineFails(ctx context.Context) bool {
 		f.Prober.Look(ctx)
 	}
 	return !f.Prober.ShowsWork()
+}
+
+// refusesFirstMessage reports whether the very first message has kept coming back at once, without any attempt at its work.
+func (f *finish) refusesFirstMessage() bool {
+	if f.Profile.Source.Jobs || f.outlook.due > 0 || f.Clock.Since(f.began) < timing.Refusing(f.Patience) {
+		return false
+	}
+	return ledger.Read(f.Ledger, func(r *ledger.Records) bool {
+		t := r.Trials[0]
+		circles := len(t.Messages) == 1 && t.Messages[0].Owed > 0 && t.Messages[0].Deliveries > timing.Circling
+		return circles && !slices.ContainsFunc(t.Line, moment.Moment.Changes)
+	})
 }
 
 // deadLetters returns the place to which the program has rejected all awaited messages, or "".

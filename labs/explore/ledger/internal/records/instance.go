@@ -41,7 +41,8 @@ type Instance struct {
 	Startup       moment.Line // the changes before the first subscription
 	Rewrites      moment.Line // changes about earlier messages before the subscription
 	Output        launch.Tail
-	PrintedAtWork bool // Output goes on after the first message
+	PrintedAtWork bool        // Output goes on after the first message
+	AtWork        launch.Tail // that part of Output
 
 	startup  time.Duration // until Ready
 	severed  time.Time     // zero once the instance has subscribed again

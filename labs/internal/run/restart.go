@@ -1,0 +1,57 @@
+package run
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/compare"
+	"github.com/mqlab/mqlab/labs/internal/run/progress"
+	"github.com/mqlab/mqlab/labs/internal/store"
+)
+
+// startAgain is the survey's restart. If it erases the work so far, that explains every loss to come, so the user
+// learns of it at once.
+func (r *running) startAgain(ctx context.Context) error {
+	first := r.Supervisor.Latest()
+	before, err := r.look(ctx)
+	if err != nil {
+		return err
+	}
+	if err := r.footprint.StartAgain(ctx); err != nil || r.Supervisor.Latest() == first {
+		return err
+	}
+	after, err := r.look(ctx)
+	if err != nil {
+		return err
+	}
+	if r.erased = erased(&before.Changes, &after.Changes); r.erased != nil {
+		r.Progress.Report(progress.Progress{Phase: progress.Warning, Name: history.ErasedByRestart(r.erased)})
+	}
+	return nil
+}
+
+// erased names the places that have had lasting rows for some messages, and have none for them any more.
+func erased(before, after *compare.Changes) (places []string) {
+	isWork := func(row store.Row) bool {
+		return !row.Expires && slices.ContainsFunc(before.Numbers, func(n string) bool { return mentions(row, n) })
+	}
+	for place, table := range before.Tables {
+		unread := slices.Contains(after.Unread, place.Store) || slices.Contains(after.Unread, place.Name)
+		if unread || table.Kind == labs.ProbeMock {
+			continue
+		}
+		if slices.ContainsFunc(table.After, isWork) && !slices.ContainsFunc(after.Tables[place].After, isWork) {
+			places = append(places, place.Name)
+		}
+	}
+	slices.Sort(places)
+	return slices.Compact(places)
+}
+
+func mentions(row store.Row, number string) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(row.Values)), func(value string) bool { return strings.Contains(value, number) })
+}
