@@ -46,15 +46,9 @@ func (rec *Recorder) workOf(t *ledger.Trial) (before, after moment.Line) {
 	for i, m := range line { // the fault may harm an earlier message, whose steps must then not pass for background
 		line[i].Own = m.Own || m.About != nil && m.Changes()
 	}
-	journals := map[int]*units.Journal{} // of the instances that have started since the strike
+	undoes := rollbacks(line, t.Timeline.Restart)
 	for i, m := range units.Attribute(line, rec.Profile.Habits) {
-		if isRestarted := t.Timeline.Restart > 0 && m.Instance >= t.Timeline.Restart; isRestarted && units.InSQLite(m) {
-			journals[m.Instance] = cmp.Or(journals[m.Instance], new(units.Journal))
-			if journals[m.Instance].RollsBack(m) && i != struck {
-				continue
-			}
-		}
-		if i == twin || i != struck && !steps.Noteworthy(m) {
+		if isStep := steps.Noteworthy(m) && !undoes[i]; i == twin || i != struck && !isStep {
 			continue
 		}
 		if m.Verb != moment.Send && !m.Commits() { // a new version of a file may hold older data
@@ -67,6 +61,18 @@ func (rec *Recorder) workOf(t *ledger.Trial) (before, after moment.Line) {
 		}
 	}
 	return before, after
+}
+
+// rollbacks returns the positions at which SQLite undoes a killed transaction, in the instances from a restart on.
+func rollbacks(line moment.Line, restart int) map[int]bool {
+	undoes, journals := map[int]bool{}, map[int]*units.Journal{}
+	for i, m := range line {
+		if isRestarted := restart > 0 && m.Instance >= restart; isRestarted && units.InSQLite(m) {
+			journals[m.Instance] = cmp.Or(journals[m.Instance], new(units.Journal))
+			undoes[i] = journals[m.Instance].RollsBack(m)
+		}
+	}
+	return undoes
 }
 
 // exceptionOf returns an error that the program has printed only since the strike. Unless the fault is itself an error,
