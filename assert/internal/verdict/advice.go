@@ -52,7 +52,7 @@ func fitAdvice(h *history.History, findings []finding) []evidence.Finding {
 			text = "the program recognizes a finished message after a crash just before the ack, but not after this fault; " +
 				"record the message in the same atomic step as the work, or make the work idempotent"
 		case f.Cause == neverReturned.word && wasStillKept(h, all, trial):
-			text = "the queue still has the job at an earlier step; remove or acknowledge it only after its work is committed"
+			text = "remove or acknowledge a job only after its work is committed"
 		case a.remedy == asItIs:
 			text = a.usual
 		default:
