@@ -61,7 +61,7 @@ func (r remedy) fit(a advice) string {
 		}
 		return cmp.Or(r.againstRepetition(), a.usual)
 	case checkDuplicates:
-		return cmp.Or(r.againstRepetition(), a.usual)
+		return cmp.Or(r.againstRepetition(), a.usual+r.besideTransaction())
 	case lockOut:
 		return r.againstRace()
 	case replaceAtOnce:
@@ -204,6 +204,16 @@ func (r remedy) againstRepetition() string {
 		steps.Call:    "send an idempotency key that is derived from the message, and let the server drop a repeated request",
 	}
 	return cmp.Or(stores[suspects[0].Store()], "make the step "+r.Name(suspects[0])+" safe to repeat, for example by a key that is derived from the message")
+}
+
+// besideTransaction completes the advice of a transaction, if a call or a mail was repeated too.
+func (r remedy) besideTransaction() string {
+	for _, s := range r.Repeated() {
+		if store := s.Store(); store == steps.Call || store == steps.Mail {
+			return "; the " + steps.Noun(s.Last()) + " cannot join a transaction, so send it through an API with an idempotency key"
+		}
+	}
+	return ""
 }
 
 // againstRace is for two instances that have both passed a check.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/store"
@@ -54,7 +55,7 @@ func (c *comparison) describeCount(r *row) string {
 	case want == got && !c.untouched(r):
 		return fmt.Sprintf("the content of %s is not the same as without the fault", name)
 	case kind == labs.ProbeMock:
-		return fmt.Sprintf("%s has carried out %s, not %d", name, store.Count(got, "request"), want)
+		return fmt.Sprintf("%s has carried out %s, not %d", name, store.Count(got, c.noun(r)), want)
 	case isExtra && c.untouched(r):
 		return fmt.Sprintf("%s still has %s that should be gone", name, store.Count(max(1, got-want), store.Noun(kind)))
 	case r.untouched:
@@ -141,6 +142,9 @@ func (c *comparison) noun(r *row) string {
 	case labs.ProbeSent:
 		return "event"
 	case labs.ProbeMock:
+		if r.Values["request"] == operation.Mail {
+			return "mail"
+		}
 		return "request"
 	default:
 		return store.Noun(kind)
