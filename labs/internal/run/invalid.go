@@ -14,11 +14,11 @@ func (r *running) requireValidMessage(ctx context.Context) error {
 	if hasProbe := len(r.Setup.Probes) > 1; hasProbe || exception == "" {
 		return nil
 	}
-	found, err := r.look(ctx)
-	isIncomplete := len(found.Unread)+len(found.Gaps)+len(r.unseenServers()) > 0
+	found, unseen := r.look(ctx)
+	isIncomplete := unseen != nil || len(found.Unread)+len(found.Gaps)+len(r.unseenServers()) > 0
 	hasWork := len(found.Tables)+len(found.Uncommitted) > 0
-	if err != nil || isIncomplete || hasWork {
-		return err
+	if isIncomplete || hasWork {
+		return ctx.Err()
 	}
 	return obstacle.Errorf("the message changes nothing, and the program reports %q; check the message and --ignore, or create its rows with --seed", exception)
 }

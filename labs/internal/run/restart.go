@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -17,16 +18,13 @@ import (
 // learns of it at once.
 func (r *running) startAgain(ctx context.Context) error {
 	first := r.Supervisor.Latest()
-	before, err := r.look(ctx)
-	if err != nil {
-		return err
-	}
+	before, unseen := r.look(ctx)
 	if err := r.footprint.StartAgain(ctx); err != nil || r.Supervisor.Latest() == first {
 		return err
 	}
-	after, err := r.look(ctx)
-	if err != nil {
-		return err
+	after, alsoUnseen := r.look(ctx)
+	if cmp.Or(unseen, alsoUnseen) != nil { // the snapshot may still lack a database that only a message makes the program use
+		return ctx.Err()
 	}
 	if r.erased = erased(&before.Changes, &after.Changes); r.erased != nil {
 		r.Progress.Report(progress.Progress{Phase: progress.Warning, Name: history.ErasedByRestart(r.erased)})
