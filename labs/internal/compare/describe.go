@@ -94,21 +94,26 @@ func (c *comparison) describeValue(want, got *row, column string) (text, usual, 
 }
 
 func (c *comparison) contrast(want, got *row, column string) (usual, is string) {
-	isAssigned := c.isOfMessage(want.Values[column]) && got.was != nil && got.Values[column] == got.was[column]
-	if store.IsTotal(want.Values[column], got.Values[column]) && !isAssigned {
-		return want.Values[column], got.Values[column]
-	}
-	shown := func(r *row) string {
-		value := r.Values[column]
-		if len(value) > store.LongestValue && want.masked[column] != got.masked[column] { // the cut must not land on the noise
-			value = maskedToken().ReplaceAllString(r.masked[column], "*")
+	unmasked := func(r *row) string {
+		if len(r.Values[column]) > store.LongestValue && want.masked[column] != got.masked[column] { // the cut must not land on the noise
+			return maskedToken().ReplaceAllString(r.masked[column], "*")
 		}
-		if value = c.Hide(column, value); isBinary([]byte(value)) {
-			return fmt.Sprintf("%d bytes with the checksum %.8s", len(r.Values[column]), digestOf([]byte(r.Values[column])))
-		}
-		return value
+		return r.Values[column]
 	}
-	return store.Contrast(shown(want), shown(got))
+	was := want.was[column]
+	if isAssigned := c.isOfMessage(want.Values[column]); isAssigned { // so the column is no total
+		was = ""
+	}
+	usual, is = store.HidePair(func(value string) string { return c.Hide(column, value) }, was, unmasked(want), unmasked(got))
+	return store.Contrast(printable(usual, want.Values[column]), printable(is, got.Values[column]))
+}
+
+// printable returns the text that is shown for a value, or describes the value if that text is binary.
+func printable(shown, value string) string {
+	if isBinary([]byte(shown)) {
+		return fmt.Sprintf("%d bytes with the checksum %.8s", len(value), digestOf([]byte(value)))
+	}
+	return shown
 }
 
 // describeRow returns the values of a row that come from its message, beginning with those that name it. Any other value

@@ -22,13 +22,19 @@ func Contrast(want, got string) (_, _ string) {
 	return Shortened(want), Shortened(got)
 }
 
-// IsTotal reports whether two values may be a total that a few messages have changed. A report must show those, even if
-// an older row has the same number. Two phone numbers or account numbers are further apart.
-func IsTotal(want, got string) bool {
-	const largestChange = 1e6
+// HidePair hides a column's values without and with a fault, unless they are a total that differs, which a report must
+// show even if an older row has the same number. was is the value before the test, or "" in a new row.
+func HidePair(hide func(string) string, was, want, got string) (_, _ string) {
+	const largestChange, longestByChance = 1e6, 3 // two phone numbers are further apart, and a PIN has more digits
+	start, _ := AmountOf(was)
 	a, isAmount := AmountOf(want)
 	b, alsoAmount := AmountOf(got)
-	return isAmount && alsoAmount && math.Abs(a-b) < largestChange
+	isRunningTotal := start != 0 && math.Abs(a-b) < largestChange
+	isShort := max(len(want), len(got)) <= longestByChance
+	if isAmount && alsoAmount && (isRunningTotal || isShort) {
+		return want, got
+	}
+	return hide(want), hide(got)
 }
 
 // Shortened cuts a long value.

@@ -100,10 +100,7 @@ func (f *Footprint) compareIn(s Snapshot, p TableID, number string) (found []his
 		}
 		times = repetitions(blank, usual, is)
 		d := history.Difference{Place: p.with(column), Surplus: times > 0, Spare: isNothing(usual) && isNothing(blank)}
-		d.Want, d.Got = usual, is
-		if !store.IsTotal(usual, is) {
-			d.Want, d.Got = store.Contrast(f.baseline.Hide(column, usual), f.baseline.Hide(column, is))
-		}
+		d.Want, d.Got = store.Contrast(store.HidePair(func(value string) string { return f.baseline.Hide(column, value) }, blank, usual, is))
 		d.Text = fmt.Sprintf("%s is %s, not %s", d.Place, d.Got, d.Want)
 		found = append(found, d)
 		least, most = min(least, times), max(most, times)
