@@ -105,6 +105,7 @@ func (t *Test) conclude(d *report.Document) {
 	}
 	s := slices.Concat(t.shortcuts(), t.openPlaces())
 	s.add(t.History.NoLines != "" && d.Test.Outcome != assert.Violated, "no source lines: %s", t.History.NoLines)
+	s.add(t.BaselineFailed() && d.Test.Outcome == assert.Violated, "no fault was judged, so test again once this defect is fixed")
 	s.add(sum.tolerated > 0, "%d tolerated by --allow or --accept", sum.tolerated)
 	s.add(t.waited() != "", "%s", t.waited())
 	s.add(doubt != "", "no verdict: %s", doubt)

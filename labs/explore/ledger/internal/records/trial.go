@@ -168,6 +168,10 @@ func (r *Records) Complained(why string) {
 	if t == baseline && !usual {
 		t.objections = append(t.objections, moment.General(why))
 	}
+	if t == baseline && (&history.Stall{Complaint: why}).StaleTag() {
+		r.Contact.Remark = cmp.Or(r.Contact.Remark, "even without a fault, the program acknowledges a message twice or on another channel, "+
+			"so the broker closes its channel and delivers the other messages again: "+why)
+	}
 	if t == baseline || !usual {
 		t.Complaint = why
 	}
