@@ -24,7 +24,7 @@ func (v *view) whyStalled(i int) (_ *diagnosis, unfinished []string) {
 	if v.circlesAsDuplicate(i) {
 		return circlesAsDuplicate.detailed(waitedFor(s)), s.Circling
 	}
-	if v.Profile.Source.Jobs {
+	if refusesJobs := s.Failure != ""; v.Profile.Source.Jobs && !refusesJobs {
 		return v.whyWorkerStalled(s), s.Owed
 	}
 	d := v.whyConsumerStalled(i)
