@@ -32,12 +32,14 @@ func (f *Feeder) addJob(ctx context.Context, m *ledger.Message, p sources.Parcel
 	limited, release := f.untilAbandoned(ctx)
 	err = f.send(limited, p)
 	release()
-	called := ledger.Read(f.Ledger, (*ledger.Records).CommandEnded)
+	var answer []byte
+	var called bool
+	f.Ledger.With(func(r *ledger.Records) { answer, called = r.CommandEnded() })
 	failed := called && errors.As(err, new(history.Obstacle)) && ctx.Err() == nil
 	if !failed || p.Again || !read.Struck(f.Ledger, read.Current(f.Ledger)) {
 		return err
 	}
-	f.failure = err.Error()
+	f.failure = f.Client.Describe(answer, err)
 	f.Ledger.With(func(r *ledger.Records) { r.CallFailed(m, f.failure) })
 	return nil
 }

@@ -59,8 +59,8 @@ func (a *attempt) proved() bool {
 	if !a.holds(func() bool { return latest.Used && !latest.Killed }) {
 		return false
 	}
-	if refused := a.Feeder.CallsProgram() && a.holds(func() bool { return read.Last(a.trial).Optional }); refused {
-		return false
+	if a.Feeder.CallsProgram() { // a job that has come back shows nothing of the API
+		return a.sentSinceStrike() && !a.holds(func() bool { return read.Last(a.trial).Optional })
 	}
 	if a.sentSinceStrike() || a.trial.FaultKind().Spoils() {
 		return true

@@ -76,7 +76,7 @@ func (c *Client) Begin(ctx context.Context, m *ledger.Message, request labs.Fixt
 			call.Fail(errUnanswered.Error())
 		case ctx.Err() != nil:
 		case err != nil:
-			call.Fail(fmt.Sprintf("%.*s", longestFailure, c.Ledger.Hide(failureOf(call, err))))
+			call.Fail(c.Describe(call.Replies(), err))
 		case caller.EndsInError(call.Replies()):
 			c.Ledger.Watcher(to).Refused(errFalseAck)
 		default:
@@ -96,8 +96,9 @@ func (c *Client) instanceFor(lane int) *ledger.Instance {
 	return latest
 }
 
-func failureOf(call *ledger.Call, err error) string {
-	return cmp.Or(caller.FailureIn(call.Replies()), err.Error())
+// Describe says why a call has failed: by the program's answer if that shows it, and otherwise by the caller's error.
+func (c *Client) Describe(answer []byte, err error) string {
+	return fmt.Sprintf("%.*s", longestFailure, c.Ledger.Hide(cmp.Or(caller.FailureIn(answer), err.Error())))
 }
 
 // perform makes a request, and repeats it while a new instance says that it is not ready.
@@ -107,7 +108,7 @@ func (c *Client) perform(ctx context.Context, call *ledger.Call, request labs.Fi
 		if err == nil || c.Clock.Since(began) > timing.WarmUp {
 			return err
 		}
-		if !strings.HasPrefix(failureOf(call, err), "503") || !call.Rewind() {
+		if !strings.HasPrefix(c.Describe(call.Replies(), err), "503") || !call.Rewind() {
 			return err
 		}
 		select {

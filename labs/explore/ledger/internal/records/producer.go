@@ -72,23 +72,23 @@ func (r *Records) CommandConnects(job *Message, to *Instance, asked uint16) (por
 	return port, true
 }
 
-// CommandEnded reports whether the command has connected to the program.
-func (r *Records) CommandEnded() (called bool) {
+// CommandEnded reports whether the command has connected to the program, and returns the beginning of the answer.
+func (r *Records) CommandEnded() (answer []byte, called bool) {
 	call := r.producer.call
 	if call == nil {
-		return false
+		return nil, false
 	}
 	r.callers.End(call.answer)
 	r.producer.call = nil
 	r.Current.strike.added++
 	r.Touch()
-	return true
+	return call.answer.Replies, true
 }
 
 // CallFailed notes that a fault has kept the API from taking a job. The job may be in the queue all the same.
 func (r *Records) CallFailed(job *Message, why string) {
 	job.Optional = true
-	job.trial.note(history.Moment{Status: "request_failed", Message: job.ID}, "reason", r.config.Hide(why))
+	job.trial.note(history.Moment{Status: "request_failed", Message: job.ID}, "reason", why)
 }
 
 // mayHaveJob reports whether the worker has a job, or could get one.
