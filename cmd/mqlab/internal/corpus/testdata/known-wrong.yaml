@@ -202,3 +202,6 @@ retry-mails-whole-batch-fixed:
 retry-doubles-capped-points:
   line: none
   why: The finding shows the wrong total, but marks none of the steps.
+own-api-pop:
+  line: none
+  why: The request that fetches a job precedes its path, so it has no line.
