@@ -80,6 +80,7 @@ func (r *running) Inspect(ctx context.Context, m moment.Moment) {
 	if !look {
 		return
 	}
+	defer r.Loop.Hold()()
 	ctx, cancel := context.WithTimeout(ctx, timing.LongWait) // the program may have locked a table
 	defer cancel()
 	if found, err := r.lookOnTheWay(ctx); err == nil {

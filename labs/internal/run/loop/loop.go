@@ -214,3 +214,10 @@ func (l *Loop) skip(ctx context.Context, r *run, a Action) error {
 	}
 	return l.clock.AdvanceAll(ctx, d, s.Clock.MovesBroker(a.purpose))
 }
+
+// Hold tells the loop that mqlab keeps a thread of the program waiting, until release is called. That thread only looks
+// idle, so no time may skip. Any goroutine may call it.
+func (l *Loop) Hold() (release func()) {
+	l.sampler.held.Add(1)
+	return func() { l.sampler.held.Add(-1) }
+}

@@ -119,3 +119,15 @@ func TestOnlyALongPauseOfAnIdleProgramIsBookedAsIdle(t *testing.T) {
 		})
 	}
 }
+
+func TestNoSkipHitsAThreadThatMqlabHolds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := new(program)
+		l, began := loopOf(p), time.Now()
+		time.AfterFunc(timing.ServersReact/2, l.Hold())
+		err := l.Step(t.Context(), "a lease", clock.Horizon, time.Second)
+		if waited := time.Since(began); err != nil || p.skips != 1 || waited < timing.ServersReact/2 {
+			t.Errorf("%d skips have come after %s: %v", p.skips, waited, err)
+		}
+	})
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -22,6 +23,7 @@ type sampler struct {
 	profile *history.Profile
 	open    map[request]span
 	slow    map[string]int // by kind: how many requests in a row have stayed open for long
+	held    atomic.Int32   // see Loop.Hold
 }
 
 // request is an open request that is about no message.
@@ -65,6 +67,9 @@ func (s *sampler) workerStarts() bool {
 func (s *sampler) active() bool { return s.awake() || s.calling() }
 
 func (s *sampler) awake() bool {
+	if s.held.Load() > 0 {
+		return true
+	}
 	return slices.ContainsFunc(ledger.Read(s.ledger, runningInstances), func(i *ledger.Instance) bool { return !i.Idle() })
 }
 
