@@ -52,6 +52,8 @@ type Difference struct {
 	Tied bool `json:"tied,omitempty"`
 	// Whole is set if an experiment has a row, a call or an event too many or too few, and not just another value.
 	Whole bool `json:"whole,omitempty"`
+	// Replaced is set if a text differs in more than its numbers, and has not merely grown.
+	Replaced bool `json:"replaced,omitempty"`
 	// FromPool is set if a message has taken a further row of a pool, such as a second seat.
 	FromPool bool `json:"fromPool,omitempty"`
 	// Spare is set if a message without a fault leaves the place empty, like a count of retries.

@@ -136,17 +136,12 @@ func (v *view) reportUnexplained(f *finding, i int) {
 			v.report(f, &v.Trials[i], whyDifferent(d).stating(d))
 		}
 	}
-	// --allow names a kind of harm, so it must not cover another. A line of --accept names the whole defect.
+	// --allow names a kind of harm, so it must not cover another. A number, such as a balance, may only follow from a duplicate.
 	for _, d := range v.experiment.Further {
-		if f.Tolerated == "--allow" && isLostValue(d) {
-			v.report(f, &v.Trials[i], whyDifferent(d).stating(d))
+		if f.Tolerated == "--allow" && d.Replaced && !d.Surplus {
+			v.report(f, &v.Trials[i], rewritten.saying("its work was done again, and has replaced a value: %s").stating(d))
 		}
 	}
-}
-
-// isLostValue reports whether a text has been replaced. An amount, such as a running balance, may only follow from a duplicate.
-func isLostValue(d history.Difference) bool {
-	return !d.Surplus && d.Want != "" && !strings.ContainsAny(d.Want, "0123456789")
 }
 
 // explainBatch names the race that has made the baseline run fail, if the steps show one.

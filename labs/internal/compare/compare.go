@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
@@ -273,6 +274,7 @@ func (c *comparison) addValue(want, got *row, column string) {
 		was = seed.Values
 	}
 	d.Surplus, d.guessed = direction(want, got, was, column)
+	d.Replaced = !strings.Contains(moment.General(got.masked[column]), moment.General(want.masked[column]))
 	stored := c.table(got.place).isStored()
 	d.empty = blank(got.Values[column])
 	d.unusual = stored && !d.empty && !c.held[valueOf(got, column)]

@@ -20,6 +20,11 @@ func (c *comparison) withoutSecondItems(p TableID) (want, got []*row) {
 	if len(has) <= len(usual) {
 		return want, got
 	}
+	for _, number := range usual {
+		if len(takenBy(number, got, has)) < len(takenBy(number, want, usual)) { // that loss must show
+			return want, got
+		}
+	}
 	before := len(c.found)
 	for _, number := range slices.Compact(slices.Sorted(maps.Values(has))) {
 		due, taken := takenBy(number, want, usual), takenBy(number, got, has)
