@@ -6,9 +6,9 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 )
 
-// A program is exposed from a step that takes effect too early until its work is complete. Crashes do harm all along
-// such a stretch, and are harmless between two stretches. So a harmless crash tells two defects apart, even if their
-// causes and their cures read alike.
+// Suppose that a worker removes a job from its queue, and then does the work. A crash anywhere between those two steps
+// loses the job. Such a part of the path is a stretch. If a crash between two harmful ones is harmless, they lie in
+// different stretches, and so show different defects, even if their causes read alike.
 
 // crashPoint is a step of the path before which a crash has been tried.
 type crashPoint struct {

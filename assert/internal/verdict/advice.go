@@ -1,7 +1,6 @@
 package verdict
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -46,6 +45,10 @@ func fitAdvice(h *history.History, findings []finding) []evidence.Finding {
 		switch {
 		case trial < 0, !f.Outcome.Failed():
 			text = a.usual
+		case h.State.Erased != nil && f.Cause == erased.word:
+			text = "keep the data when the program starts, for example by turning off a setting that drops and creates the schema"
+		case settingFor(h, trial, f) != "":
+			text = settingFor(h, trial, f)
 		case a.remedy.proposesOutbox() && table != "":
 			text = adviceOnOutbox(&h.Trials[trial], &h.Profile, table)
 		case a.remedy == checkDuplicates && checks:
@@ -57,9 +60,6 @@ func fitAdvice(h *history.History, findings []finding) []evidence.Finding {
 			text = a.usual
 		default:
 			text = remedyFor(h, trial, f).fit(a)
-		}
-		if trial >= 0 && f.Outcome.Failed() {
-			text = cmp.Or(settingFor(h, trial, f), text)
 		}
 		f.Advice = a.withFlags(text)
 	}

@@ -34,7 +34,7 @@ func settings() []setting {
 			"without it, Celery acknowledges a task that has raised an exception"},
 		{"celery", []*cause{overran}, remedy.hasJobs, "keep visibility_timeout in broker_transport_options above the slowest task, " +
 			"or let the database refuse the second copy with a unique key"},
-		{"sidekiq", []*cause{neverReturned}, nil, "Sidekiq's basic fetch removes a job from Redis before it runs; " +
+		{"sidekiq", []*cause{neverReturned}, remedy.struckOnce, "Sidekiq's basic fetch removes a job from Redis before it runs; " +
 			"use super_fetch of Sidekiq Pro, or a gem with a reliable fetch"},
 		{"bullmq", []*cause{overran}, nil, "keep the worker's lockDuration above the longest time for which a job blocks the event loop, " +
 			"or let the database refuse the second copy with a unique key"},
@@ -54,7 +54,7 @@ func settings() []setting {
 		{"aiokafka", lostAtStart, nil, `pass auto_offset_reset="earliest" to AIOKafkaConsumer`},
 		{"kafkajs", earlyCommit, nil, "await the work in eachMessage, because KafkaJS commits a message once that function has returned"},
 		{"kafkajs", lostAtStart, nil, "subscribe with fromBeginning: true"},
-		{"github.com/segmentio/kafka-go", earlyCommit, nil, "read with FetchMessage, and call CommitMessages after the work; ReadMessage commits at once"},
+		{"github.com/segmentio/kafka-go", earlyCommit, nil, "call CommitMessages only after the work, and read with FetchMessage, because ReadMessage commits at once"},
 		{"github.com/segmentio/kafka-go", lostAtStart, nil, "set StartOffset: kafka.FirstOffset in the ReaderConfig"},
 		{"github.com/twmb/franz-go", []*cause{timerCommit}, nil, "pass kgo.DisableAutoCommit(), and call CommitRecords after the work"},
 		{"github.com/ibm/sarama", earlyCommit, nil, "call MarkMessage only when the work of that message and of all earlier ones is done"},
@@ -85,6 +85,9 @@ func (r remedy) struckAtWork() bool {
 	next, exact := r.trial.Next()
 	return !r.hasJobs() || exact && next.Works() && !r.profile.Bookkeeping(next)
 }
+
+// struckOnce is false for a second crash, which can lose a job in spite of a reliable fetch.
+func (r remedy) struckOnce() bool { return r.trial.Again == "" }
 
 func (r remedy) hasJobs() bool { return r.profile.Source.Jobs }
 

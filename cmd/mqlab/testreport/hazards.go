@@ -230,7 +230,7 @@ func withoutWrites(h fault.Hazard, p *history.Profile) (_ report.Status, text st
 	case h == fault.Slow && p.Subscription.AutoAck:
 		return report.StatusNotApplicable, "does not apply: with auto-ack no message comes again"
 	case h == fault.Malformed && p.Source.Jobs:
-		return report.StatusNotTried, "not tried: the jobs have no JSON that mqlab could truncate"
+		return report.StatusNotTried, "not tried: mqlab can truncate only JSON that --send itself passes to the queue"
 	case h == fault.Slow && p.Acks() && !slices.ContainsFunc(p.One[:max(0, p.One.Index(moment.Ack))], moment.Moment.Changes):
 		return report.StatusNotApplicable, "does not apply: the handler writes nothing before its ack"
 	case h == fault.Poison, h == fault.Hang:

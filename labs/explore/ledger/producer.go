@@ -8,7 +8,7 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/rest"
 )
 
-// ticksOfBlock is the rest that shows a blocked API. It outlasts the answer of a database on a busy machine.
+// ticksOfBlock is how long a program must be idle before its API counts as blocked. That outlasts the answer of a database on a busy machine.
 const ticksOfBlock = int(timing.Promptly / timing.Tick)
 
 // awaitAPI holds the data for a worker while the same program is adding jobs, so that no fault strikes before their

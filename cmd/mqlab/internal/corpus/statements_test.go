@@ -119,7 +119,8 @@ func checkCounts(t *testing.T, h *history.History, d *report.Document) {
 	var saidDefects, saidFailed, saidTried int
 	line := strings.NewReplacer("defects,", "defect,").Replace(d.Test.LastLine)
 	n, _ := fmt.Sscanf(line, "NOT SAFE: %d defect, found by %d of %d fault", &saidDefects, &saidFailed, &saidTried) // n tells how far it matches
-	if n > 0 && saidDefects != defects || n == 3 && (saidFailed < failed || saidTried != tried) {
+	wrongFaults := failed > 0 && (n < 3 || saidFailed < failed || saidTried != tried)
+	if saidDefects != defects || wrongFaults {
 		t.Errorf("%d defects were found by %d of %d faults, but the last line is %q", defects, failed, tried, d.Test.LastLine)
 	}
 }

@@ -27,7 +27,7 @@ func folded(rows []report.Row, isEndless bool) (kept []report.Row) {
 		}
 		rows = rows[end:]
 		switch last := &kept[len(kept)-1]; {
-		case isEndless:
+		case isEndless && !slices.ContainsFunc(rows, func(r report.Row) bool { return r.Right != "" }): // the last series
 			kept = withEvent(kept, andSoOn)
 		case length > 1:
 			kept = withEvent(kept, fmt.Sprintf("%s, for %d rounds", andSoOn, times))

@@ -144,7 +144,8 @@ func (l *LineFinder) sample(ctx context.Context, path moment.Line) (found []hist
 		l.Samples = append(l.Samples, units.Order(units.Attribute(line, l.Profile.Habits)))
 		found, sure = sourcelines.Match(path, l.Samples)
 	}
-	return found, "mqlab finds lines only in Go, Java, Python, Ruby and Node; if you use one of those, name your folder or package with --code"
+	return found, "mqlab follows the writes of Go, Java, Python, Ruby and Node, except those of a native driver such as Prisma's; " +
+		"if it has taken your code for a library, name your folder or package with --code"
 }
 
 // nameOriginals gives the stacks the paths of the user's own files. Each world without an overlay has another copy of them.
