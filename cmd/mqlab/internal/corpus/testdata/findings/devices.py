@@ -9,7 +9,7 @@ db, channel = database("devices (id PRIMARY KEY, labels)"), connect()
 for queue in "changes", "notices":
     channel.queue_declare(queue, durable=True)
 channel.confirm_delivery()
-for device, tag, _, _ in deliveries(channel):
+for device, tag, *_ in deliveries(channel):
     with db:
         new = db.execute("INSERT OR IGNORE INTO devices VALUES (?, 'red fragile')", [device]).rowcount
         if not new:

@@ -4,7 +4,7 @@ from rabbit import connect, deliveries
 from shop import database
 
 db, channel = database("orders (id PRIMARY KEY)"), connect()
-for order, tag, _, _ in deliveries(channel):
+for order, tag, *_ in deliveries(channel):
     with db:
         stored = db.execute("INSERT OR IGNORE INTO orders VALUES (?)", [order]).rowcount
     if stored:

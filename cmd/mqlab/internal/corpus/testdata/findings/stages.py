@@ -6,7 +6,7 @@ from shop import finish
 channel = connect()
 channel.queue_declare("updates", durable=True)
 channel.confirm_delivery()
-for action, tag, _, _ in deliveries(channel):
+for action, tag, *_ in deliveries(channel):
     channel.basic_publish("", "updates", f"{action} executing", PERSISTENT)
     finish(action)
     channel.basic_ack(tag)
