@@ -4,6 +4,8 @@ import (
 	"errors"
 	"slices"
 	"strings"
+
+	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // Experiment is the result of a trial that has had a world of its own. All such trials send the same messages, so
@@ -37,6 +39,11 @@ func (d Difference) Event() string {
 func ErasedByRestart(places []string) string {
 	return "a mere restart erases the work in " + strings.Join(places, ", ") +
 		", so every crash loses it too. If the program drops its schema at each start only in development, turn that off for the test"
+}
+
+// ErasedAtStart reports whether a finding is the loss of earlier work in a program whose every start erases that work.
+func (h *History) ErasedAtStart(f *evidence.Finding) bool {
+	return h.State.Erased != nil && f.Cause == "erased"
 }
 
 func (e *Experiment) check(probes int) error {

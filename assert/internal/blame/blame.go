@@ -74,6 +74,9 @@ func (q *inquiry) blame() *evidence.Blame {
 
 // explainingSteps tries the explanations from the most specific one to the most general one, which is the place of the fault.
 func (q *inquiry) explainingSteps() evidence.Blame {
+	if q.history.ErasedAtStart(q.finding) {
+		return evidence.Blame{OffPath: true}
+	}
 	if q.disordered() {
 		return q.disorder()
 	}

@@ -45,8 +45,8 @@ func fitAdvice(h *history.History, findings []finding) []evidence.Finding {
 		switch {
 		case trial < 0, !f.Outcome.Failed():
 			text = a.usual
-		case h.State.Erased != nil && f.Cause == erased.word:
-			text = "keep the data when the program starts, for example by turning off a setting that drops and creates the schema"
+		case h.ErasedAtStart(f):
+			text = "do not drop or empty the data when the program starts; then test again, because this loss hides any other"
 		case settingFor(h, trial, f) != "":
 			text = settingFor(h, trial, f)
 		case a.remedy.proposesOutbox() && table != "":

@@ -122,7 +122,7 @@ func (c *comparison) describeRow(r *row) string {
 	var naming, others []string
 	_, binary := r.Values[bytesColumn]
 	for _, column := range slices.Sorted(maps.Keys(r.masked)) {
-		value := r.Values[column]
+		value := strings.TrimRight(r.Values[column], " ") // a CHAR column is padded
 		switch field := column + ": " + c.Hide(column, value); {
 		case column == bytesColumn, value == "", maskedToken().MatchString(r.masked[column]):
 		case r.owner != "" && strings.Contains(value, r.owner):

@@ -433,3 +433,12 @@ func TestRewordingAReasonDoesNotMoveTheLine(t *testing.T) {
 		}
 	}
 }
+
+func TestAnErasingStartIsNotBlamedOnTheStruckStep(t *testing.T) {
+	h := historyOf("INSERT INTO paid; ack")
+	h.State.Erased = []string{"paid"}
+	s := tell(h, harm(h, fault.FailWrite, replay(h, "7", 1, 0, 1), nil, evidence.Lost, "erased"))[1]
+	if s.Place != nil || s.Comparison != nil || !strings.Contains(s.Title, "each start") {
+		t.Errorf("the story is %+v", s)
+	}
+}
