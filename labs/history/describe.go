@@ -122,7 +122,7 @@ func nameOfStep(line moment.Line, at int) string {
 	case m.Verb == moment.Publish:
 		return nth(sameText) + "publish to " + moment.General(m.Target)
 	}
-	return fmt.Sprintf(`%sstep "%s"`, nth(sameText), textOf(m))
+	return fmt.Sprintf(`the %s"%s"`, cmp.Or(ordinal(line, at, sameText), "step "), textOf(m))
 }
 
 func textOf(m moment.Moment) string {

@@ -114,3 +114,12 @@ func TestALateMessageIsOneDefect(t *testing.T) {
 		t.Errorf("the first of %d defects is %s", len(got), got[0].Word())
 	}
 }
+
+func TestAConditionDoesNotCountAmongTheFaultsOfAFailure(t *testing.T) {
+	t.Parallel()
+	condition := Defect{Finding: &evidence.Finding{Hazard: "resend", Outcome: evidence.Lost, Warning: true, Condition: "never"}}
+	d := Defect{Finding: &evidence.Finding{Fault: "a crash", Outcome: evidence.Lost}, Story: new(Story), Others: []Defect{condition}}
+	if got := d.foundBy(); got != "a crash" {
+		t.Errorf("the defect was found by %q", got)
+	}
+}

@@ -235,8 +235,10 @@ func (d Defect) foundBy() string {
 	if d.Provisional {
 		text += " (provisional)"
 	}
+	// The last line counts only the faults that fail the test.
+	others := slices.DeleteFunc(slices.Clone(d.Others), func(f Defect) bool { return d.Fails() && !f.Fails() })
 	var hazards []string
-	for _, f := range d.Others {
+	for _, f := range others {
 		if name := cmp.Or(f.Hazard, "baseline"); !slices.Contains(hazards, name) {
 			hazards = append(hazards, name)
 		}
@@ -244,7 +246,7 @@ func (d Defect) foundBy() string {
 	if hazards == nil {
 		return text
 	}
-	return fmt.Sprintf("%s; and %d more (%s)", text, len(d.Others), strings.Join(hazards, ", "))
+	return fmt.Sprintf("%s; and %d more (%s)", text, len(others), strings.Join(hazards, ", "))
 }
 
 // exists reports whether a file is there. A report may have come without its labs.

@@ -40,6 +40,8 @@ func (d *defect) whyNoLine() string {
 		return "the cause is a setting, or code that runs only after a fault"
 	case d.sites == nil && d.history.NoLines != "":
 		return d.history.NoLines
+	case d.sites == nil && d.history.Setup.Choice.Dry:
+		return "a dry run that fails looks for no lines; leave out --dry"
 	case d.sites == nil:
 		return "mqlab could not follow a message through your code"
 	case len(suspects) > 0:
