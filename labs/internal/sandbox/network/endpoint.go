@@ -153,7 +153,8 @@ func (e *endpoint) secure(ctx context.Context, client net.Conn) (net.Conn, error
 		e.trusted.Store(true)
 	} else if server != nil && !e.trusted.Load() && ctx.Err() == nil {
 		const cure = "does not accept mqlab's certificate for %s; pass ${broker.ca} as its CA file, or ${broker.truststore} as its " +
-			"Java trust store (password changeit), as in --env 'PGSSLROOTCERT=${broker.ca}'"
+			"Java trust store (password changeit), as in --env 'PGSSLROOTCERT=${broker.ca}', " +
+			"or turn off its TLS, as in --env PGSSLMODE=disable"
 		if strings.Contains(err.Error(), "tls: ") {
 			n.Fail(fmt.Errorf("the program "+cure+": %w", e.address, err))
 		} else {
