@@ -122,10 +122,29 @@ func (e *experiment) asRecords(unfinished []string) (c comparison, recorded bool
 	if err != nil {
 		return c, false, err
 	}
-	if c, err = e.closest(expectation{failed, unfinished}, e.got.Script.Pace, false); err == nil {
-		c.differences, recorded = compare.OnlyRecords(finished.differences, c.differences, failed)
+	for _, void := range possiblyVoid(failed, finished.differences) {
+		if c, err = e.closest(expectation{void, unfinished}, e.got.Script.Pace, false); err != nil {
+			return c, false, err
+		}
+		if c.differences, recorded = compare.OnlyRecords(finished.differences, c.differences, void); recorded {
+			break
+		}
 	}
-	return c, recorded, err
+	return c, recorded, nil
+}
+
+// possiblyVoid lists the sets of failed requests that may not have taken effect: all of them, or only those that differ
+// from a finished request. One crash can cancel some requests while others lose nothing but their answer.
+func possiblyVoid(failed []string, fromFinished []compare.Difference) [][]string {
+	looksFinished := func(number string) bool {
+		harms := func(d compare.Difference) bool { return d.Number == number && d.Weight == compare.Harmful }
+		return !slices.ContainsFunc(fromFinished, harms)
+	}
+	differing := slices.DeleteFunc(slices.Clone(failed), looksFinished)
+	if len(differing) == 0 || len(differing) == len(failed) {
+		return [][]string{failed}
+	}
+	return [][]string{failed, differing}
 }
 
 // closest compares a run with its messages as they were sent. With exact, it also tries them as they were handled.
