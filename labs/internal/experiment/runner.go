@@ -247,7 +247,9 @@ func (r *runner) begin(ctx context.Context, e *entry) (notTried string) {
 		return ""
 	}
 	r.tally.running = append(r.tally.running, f)
-	r.test.Progress(r.progress(progress.Injecting, e.known.Profile.Describe(f.Injection)))
+	p := r.progress(progress.Injecting, f.Name)
+	p.Description = e.known.Profile.Describe(f.Injection)
+	r.test.Progress(p)
 	return ""
 }
 

@@ -1,6 +1,7 @@
 package testcmd
 
 import (
+	"cmp"
 	"fmt"
 	"sync"
 	"time"
@@ -70,7 +71,7 @@ func statusOf(p explore.Progress) string {
 		}
 		return countOf(p) + ": " + p.Name
 	case explore.Injecting:
-		return countOf(p) + ": " + p.Name
+		return countOf(p) + ": " + cmp.Or(p.Description, p.Name)
 	case explore.LastLook:
 		return "final check"
 	case explore.Sweeping:
@@ -78,7 +79,7 @@ func statusOf(p explore.Progress) string {
 	case explore.Locating:
 		return "finding the source lines"
 	case explore.Repeating, explore.Suspected:
-		return "repeating: " + p.Name
+		return "repeating: " + cmp.Or(p.Description, p.Name)
 	}
 	return ""
 }
@@ -123,7 +124,7 @@ func (l *progressLog) add(p explore.Progress) {
 	case explore.Injected:
 		l.ended++
 		fault := l.latest
-		fault.Phase, fault.Name, fault.Number, fault.Planned = explore.Injecting, p.Finding.Described(), l.ended, max(l.ended, fault.Planned)
+		fault.Phase, fault.Description, fault.Number, fault.Planned = explore.Injecting, p.Finding.Described(), l.ended, max(l.ended, fault.Planned)
 		l.Note("%s: %s", statusOf(fault), outcomeOf(p))
 	case explore.Baseline:
 		if p.Number <= 1 {

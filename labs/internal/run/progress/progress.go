@@ -31,13 +31,14 @@ const (
 
 // Progress is a single report.
 type Progress struct {
-	Phase   Phase
-	Name    string        // of the fault, of the step of the baseline run, or of the awaited source
-	Number  int           // of the fault or the step, from 1
-	Planned int           // the number of faults or steps, as far as it is known
-	Left    time.Duration // an estimate; 0 if there is none
-	Finding evidence.Finding
-	Final   bool // no later look can change the finding
+	Phase       Phase
+	Name        string        // of the fault, of the step of the baseline run, or of the awaited source
+	Description string        // of the fault, such as "a crash before the ack"; may be empty
+	Number      int           // of the fault or the step, from 1
+	Planned     int           // the number of faults or steps, as far as it is known
+	Left        time.Duration // an estimate; 0 if there is none
+	Finding     evidence.Finding
+	Final       bool // no later look can change the finding
 	// Trial and Output are the evidence of the finding so far.
 	Trial  *history.Trial
 	Output map[string]*launch.Tail
