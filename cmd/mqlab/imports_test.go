@@ -178,7 +178,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/fault":          {"mqlab/brokers", "mqlab/gate/moment", "mqlab/gate/wire", "mqlab/internal/units"},
 		"mqlab/labs/explore/timing": {"mqlab/labs/history"},
 		"mqlab/labs/history": {
-			"mqlab/internal/steps",
+			"mqlab/internal/units", "mqlab/internal/steps",
 			"mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/evidence",
 			"mqlab/labs/fault", "mqlab/labs/source", "mqlab/internal/jsonsize",
 		},
@@ -280,7 +280,7 @@ func allowed() map[string][]string {
 			"mqlab/labs", "mqlab/labs/explore/plan", "mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history",
 			"mqlab/labs/internal/run",
 		},
-		"mqlab/labs/internal/compare": {"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/history", "mqlab/labs/internal/store"},
+		"mqlab/labs/internal/compare": {"mqlab/gate/moment", "mqlab/internal/operation", "mqlab/labs", "mqlab/labs/history", "mqlab/labs/internal/store"},
 		"mqlab/labs/internal/experiment": {
 			"mqlab/brokers", "mqlab/gate/launch", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/explore/plan",
 			"mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/internal/agenda",
