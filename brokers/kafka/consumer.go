@@ -240,6 +240,8 @@ func (c *consumer) Close(ctx context.Context) error {
 		}
 		c.s.stop()
 		c.s.client.CloseAllowingRebalance()
+		// The client ends with a poll of its own, which would block its second attempt to leave the group for ever.
+		c.s.client.AllowRebalance()
 		<-c.s.watched
 	})
 	return nil
