@@ -103,7 +103,7 @@ func TestMariaDBNeedsAPassword(t *testing.T) {
 	t.Setenv("MYSQL_PWD", "")
 	hello := "\x08\x02\x00\x00\x00\x00\x00\x01\x21" + strings.Repeat("\x00", 23) + "app\x00\x02xxshop\x00"
 	leads := sent(at, string([]byte{byte(len(hello)), 0, 0, 1})+hello)
-	proposes(t, Evidence{Leads: leads}, "the password comes from MYSQL_PWD")
+	proposes(t, Evidence{Leads: leads}, "--login USER:PASSWORD, or set MYSQL_PWD")
 	inURL := strings.Replace(at, "app@", url.UserPassword("app", databasetest.Password).String()+"@", 1)
 	for _, variable := range []string{"DB_PASSWORD=" + databasetest.Password, "DATABASE_URL=" + inURL} {
 		p := proposes(t, Evidence{Leads: leads, Env: []string{variable}}, at+": SELECT `interval` FROM `paid`")
