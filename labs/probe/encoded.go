@@ -25,7 +25,7 @@ func (m *Matcher) FindEncoded(data []byte) []string {
 	}
 	for rest, inText := data, found != nil; !inText && len(rest) >= size; rest = rest[1:] {
 		for _, n := range []uint32{binary.BigEndian.Uint32(rest), binary.LittleEndian.Uint32(rest)} {
-			if number := strconv.FormatUint(uint64(n), 10); m.numbers[number] {
+			if number := strconv.FormatUint(uint64(n), 10); m.has(number) {
 				found = append(found, number)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
@@ -15,9 +16,9 @@ import (
 // Matcher finds the numbers of a lab's messages in any text. Only the number is matched, because
 // the program may store a message under another name.
 type Matcher struct {
-	numbers map[string]bool
-	binary  []byte // precedes the number in the 16 bytes of a message's UUID; nil without {uuid}
-	width   int    // of a number that may touch other digits; else 0
+	numbers sync.Map // a set; any goroutine may search it, whatever locks it holds
+	binary  []byte   // precedes the number in the 16 bytes of a message's UUID; nil without {uuid}
+	width   int      // of a number that may touch other digits; else 0
 }
 
 // touchesDigit matches a template such as 0000-000{n}, whose number is a part of a longer number.
@@ -25,7 +26,7 @@ var touchesDigit = regexp.MustCompile(`\d\{n\}|\{(n|uuid)\}\d`)
 
 // NewMatcher returns a matcher for the messages of a scenario. The matcher knows no number yet.
 func NewMatcher(sc *labs.Scenario) *Matcher {
-	m := &Matcher{numbers: map[string]bool{}}
+	m := &Matcher{}
 	if touchesDigit.MatchString(sc.Templates()) {
 		m.width = len(strconv.FormatInt(labs.FreshNumber(), 10))
 	}
@@ -36,10 +37,15 @@ func NewMatcher(sc *labs.Scenario) *Matcher {
 }
 
 // Add makes a message's number known.
-func (m *Matcher) Add(number string) { m.numbers[number] = true }
+func (m *Matcher) Add(number string) { m.numbers.Store(number, true) }
 
 // Forget drops all numbers.
-func (m *Matcher) Forget() { clear(m.numbers) }
+func (m *Matcher) Forget() { m.numbers.Clear() }
+
+func (m *Matcher) has(number string) bool {
+	_, found := m.numbers.Load(number)
+	return found
+}
 
 // Find returns the known numbers in a text, in ascending order and without repetition.
 func (m *Matcher) Find(text []byte) []string { return distinct(m.occurrences(text)) }
@@ -64,7 +70,7 @@ func (m *Matcher) occurrences(text []byte) (found []string) {
 	const lastGroup = 6 // bytes
 	if m.binary != nil {
 		for _, rest := range bytes.Split(text, m.binary)[1:] {
-			if n := strings.TrimLeft(hex.EncodeToString(rest[:min(len(rest), lastGroup)]), "a"); m.numbers[n] {
+			if n := strings.TrimLeft(hex.EncodeToString(rest[:min(len(rest), lastGroup)]), "a"); m.has(n) {
 				found = append(found, n)
 			}
 		}
@@ -92,12 +98,12 @@ const longestEscape = len(`\U0001f600`)
 // to an escape, as in Order%20123.
 func (m *Matcher) numberIn(text []byte, start int) string {
 	for i := start; m.width > 0 && i+m.width <= len(text); i++ {
-		if n := text[i : i+m.width]; m.numbers[string(n)] {
+		if n := text[i : i+m.width]; m.has(string(n)) {
 			return string(n)
 		}
 	}
 	for i := start; i < min(len(text), start+longestEscape); i++ {
-		if m.numbers[string(text[i:])] && (i == start || escape().Match(text[max(0, i-longestEscape):i])) {
+		if m.has(string(text[i:])) && (i == start || escape().Match(text[max(0, i-longestEscape):i])) {
 			return string(text[i:])
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/record"
 	"github.com/mqlab/mqlab/labs/internal/run/request"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
+	"github.com/mqlab/mqlab/labs/probe"
 )
 
 // Assemble connects the parts of a run.
@@ -31,9 +32,9 @@ func (p *Parts) Assemble(footprint Footprint, way Way) {
 
 func (p *Parts) addProtection() {
 	e := &p.env
-	ours := func(text string) bool {
-		return p.Earlier.Mention([]byte(text)) ||
-			ledger.Read(p.Ledger, func(r *ledger.Records) bool { return r.Matcher.FindEncoded([]byte(text)) != nil })
+	matcher := ledger.Read(p.Ledger, func(r *ledger.Records) *probe.Matcher { return r.Matcher })
+	ours := func(text string) bool { // must not take the ledger's lock, under which a report hides its values
+		return p.Earlier.Mention([]byte(text)) || matcher.FindEncoded([]byte(text)) != nil
 	}
 	p.guard = harm.New(harm.Config{
 		Began: cmp.Or(e.Began, e.Clock.Now()), Ours: ours, Message: p.Scenario.Templates(), Locate: p.footprint.Stores().Locate,
