@@ -102,7 +102,8 @@ func (w Watcher) Write(b []byte) (int, error) {
 		outputs[step] = cmp.Or(outputs[step], &launch.Tail{})
 		outputs[step].Write(b) //nolint:errcheck // never fails
 		by.Output.Write(b)     //nolint:errcheck // as above
-		if by.PrintedAtWork = by.Used; by.Used {
+		by.PrintedAtWork = by.Used
+		if by.Used {
 			by.AtWork.Write(b) //nolint:errcheck // as above
 		}
 		if r.Current.Struck() && !by.Retiring && by.Ready {

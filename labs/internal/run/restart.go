@@ -26,7 +26,8 @@ func (r *running) startAgain(ctx context.Context) error {
 	if cmp.Or(unseen, alsoUnseen) != nil { // the snapshot may still lack a database that only a message makes the program use
 		return ctx.Err()
 	}
-	if r.erased = erased(&before.Changes, &after.Changes); r.erased != nil {
+	r.erased = erased(&before.Changes, &after.Changes)
+	if r.erased != nil {
 		r.Progress.Report(progress.Progress{Phase: progress.Warning, Name: history.ErasedByRestart(r.erased)})
 	}
 	return nil
