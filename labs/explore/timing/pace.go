@@ -41,14 +41,8 @@ func LongSkip(p *history.Profile, usual, passed, silence, tolerated time.Duratio
 	return max(usual, long.Truncate(time.Second))
 }
 
-// LongestSkip returns the longest skip that is worth a try with a consumer. The member of a group must stay within
-// its session, even if its latest heartbeat is a usual stride old.
-func LongestSkip(p *history.Profile, horizon time.Duration) time.Duration {
-	if p.Source.Commits {
-		return (silenceShare - 1) * Stride(p, horizon)
-	}
-	return max(LongestEarlySkip, Skip(horizon))
-}
+// LongestSkip returns the longest skip that is worth a try with a consumer.
+func LongestSkip(horizon time.Duration) time.Duration { return max(LongestEarlySkip, Skip(horizon)) }
 
 // Brief returns a window without the real wait for a late duplicate. Skips can replace that wait if every clock is
 // in step. Only work outside the program still needs real time.

@@ -32,8 +32,8 @@ func (p Pace) Careful() Pace {
 	return p
 }
 
-// ErrStirred ends a wait at the pace Long in which the program has worked on a message, has ended, or has connected to
-// its broker again. Real time might not have caused that, so the run must be repeated at another pace.
+// ErrStirred ends a wait at the pace Long in which the program has worked on a message, has ended, or has lost its
+// session with the broker. Real time might not have caused that, so the run must be repeated at another pace.
 var ErrStirred = errors.New("the program has reacted to a long skip")
 
 // SetPace changes the pace until restore is called.
@@ -60,6 +60,15 @@ type session struct {
 	instance                          *ledger.Instance
 	ended, subscribed                 bool
 	subscriptions, connections, joins int
+}
+
+// continues reports whether a session is still the earlier one. The member of a group may replace its connections, as
+// clients do with those that have been idle, for as long as it does not join again.
+func (s session) continues(earlier session) bool {
+	if earlier.joins > 0 {
+		s.subscriptions, s.connections = earlier.subscriptions, earlier.connections
+	}
+	return s == earlier
 }
 
 func (w *Waiter) session() session {
@@ -101,14 +110,18 @@ func (p *pacer) skip(usual, passed, silence time.Duration) time.Duration {
 // check returns ErrStirred if anything has happened since the first long skip. moved is ledger.State.Moved.
 func (p *pacer) check(moved time.Time) error {
 	worked := !p.began.IsZero() && moved.After(p.began)
-	if worked || p.before != (session{}) && p.waiter.session() != p.before {
+	interrupted := p.before != (session{}) && !p.waiter.session().continues(p.before)
+	if worked || interrupted {
 		return ErrStirred
 	}
 	return nil
 }
 
-// LearnLongestSkip tries longer and longer skips on the resting program, until it loses its session or a connection to
-// the broker. Each client has timeouts of its own, which the protocol does not show. The instance is of no use afterwards.
+// LearnLongestSkip tries longer and longer skips on the resting program, until its session ends. Each client has timeouts of
+// its own, which the protocol does not show. The instance is of no use afterwards.
+//
+// The skips begin with the usual stride, which is a third of the broker's timeout, and double. None is therefore so close
+// to that timeout that the age of the latest heartbeat would decide.
 func (w *Waiter) LearnLongestSkip(ctx context.Context) error {
 	switch {
 	case !w.Clock.Facts().InStep:
@@ -117,12 +130,12 @@ func (w *Waiter) LearnLongestSkip(ctx context.Context) error {
 		w.Known.Tolerated = timing.SkippedWait
 		return nil
 	}
-	longest, before := timing.LongestSkip(w.Profile, w.Clock.Horizon()), w.session()
-	w.Known.Tolerated = w.Stride(longest)
+	longest, before := timing.LongestSkip(w.Clock.Horizon()), w.session()
+	w.Known.Tolerated = w.Stride(w.Clock.Horizon())
 	for w.Known.Tolerated < longest {
 		next := min(2*w.Known.Tolerated, longest)
 		// The short skips end a back-off, after which a client would connect again.
-		if err := w.skipEach(ctx, next, timing.Skip(0), timing.Skip(0)); err != nil || w.session() != before {
+		if err := w.skipEach(ctx, next, timing.Skip(0), timing.Skip(0)); err != nil || !w.session().continues(before) {
 			return err
 		}
 		w.Known.Tolerated = next
