@@ -5,13 +5,14 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/compare"
 	"github.com/mqlab/mqlab/labs/internal/run/progress"
 	"github.com/mqlab/mqlab/labs/internal/store"
+	"github.com/mqlab/mqlab/labs/probe"
 )
 
 // startAgain is the survey's restart. If it erases the work so far, that explains every loss to come, so the user
@@ -26,7 +27,8 @@ func (r *running) startAgain(ctx context.Context) error {
 	if cmp.Or(unseen, alsoUnseen) != nil { // the snapshot may still lack a database that only a message makes the program use
 		return ctx.Err()
 	}
-	r.erased = erased(&before.Changes, &after.Changes)
+	matcher := ledger.Read(r.Ledger, func(records *ledger.Records) *probe.Matcher { return records.Matcher })
+	r.erased = erased(&before.Changes, &after.Changes, matcher)
 	if r.erased != nil {
 		r.Progress.Report(progress.Progress{Phase: progress.Warning, Name: history.ErasedByRestart(r.erased)})
 	}
@@ -34,9 +36,10 @@ func (r *running) startAgain(ctx context.Context) error {
 }
 
 // erased names the places that have had lasting rows for some messages, and have none for them any more.
-func erased(before, after *compare.Changes) (places []string) {
+func erased(before, after *compare.Changes, matcher *probe.Matcher) (places []string) {
+	namesMessage := func(value string) bool { return len(matcher.Find([]byte(value))) > 0 }
 	isWork := func(row store.Row) bool {
-		return !row.Expires && slices.ContainsFunc(before.Numbers, func(n string) bool { return mentions(row, n) })
+		return !row.Expires && slices.ContainsFunc(slices.Collect(maps.Values(row.Values)), namesMessage)
 	}
 	for place, table := range before.Tables {
 		unread := slices.Contains(after.Unread, place.Store) || slices.Contains(after.Unread, place.Name)
@@ -49,8 +52,4 @@ func erased(before, after *compare.Changes) (places []string) {
 	}
 	slices.Sort(places)
 	return slices.Compact(places)
-}
-
-func mentions(row store.Row, number string) bool {
-	return slices.ContainsFunc(slices.Collect(maps.Values(row.Values)), func(value string) bool { return strings.Contains(value, number) })
 }
