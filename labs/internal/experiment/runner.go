@@ -282,7 +282,7 @@ func (r *runner) end(ctx context.Context, e *entry, t *trial) {
 	draft.Experiment, draft.Timeline.Moments = nil, slices.Clone(draft.Timeline.Moments)
 	r.test.Progress(progress.Progress{Phase: progress.Injected, Number: len(r.tally.ended), Finding: f, Final: true, Trial: &draft, Output: output})
 	if len(r.tally.running) > 0 {
-		r.test.Progress(r.progress(progress.Waiting, r.tally.awaited()))
+		r.test.Progress(r.progress(progress.Waiting, r.tally.awaited(&e.known.Profile)))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // tally counts the faults for the progress.
@@ -25,11 +26,11 @@ func (t *tally) begun() int { return len(t.running) + len(t.ended) }
 
 func (t *tally) planned() int { return max(len(t.expected), len(t.queued), t.begun()) }
 
-// awaited names the fault that has been running for longest.
-func (t *tally) awaited() string {
-	oldest := fmt.Sprintf("the fault %q", t.running[0].Name)
+// awaited describes the fault that has been running for longest.
+func (t *tally) awaited(p *history.Profile) string {
+	oldest := "this fault to end: " + p.Describe(t.running[0].Injection)
 	if others := len(t.running) - 1; others > 0 {
-		return fmt.Sprintf("%s and %d more", oldest, others)
+		return fmt.Sprintf("%s (and %d more)", oldest, others)
 	}
 	return oldest
 }
