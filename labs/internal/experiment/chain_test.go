@@ -3,11 +3,14 @@ package experiment
 import (
 	"fmt"
 	"maps"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/timing"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/experiment/judge"
 	"github.com/mqlab/mqlab/labs/internal/run/runtest"
@@ -86,4 +89,32 @@ func TestTheReferenceOfChainsCostsLessThanTheySave(t *testing.T) {
 			t.Errorf("%+v: got %d", c, got)
 		}
 	}
+}
+
+func TestAStuckProgramCostsItsPatienceOnlyOnce(t *testing.T) {
+	var stuck atomic.Int32
+	hangsWhenBusy := func(p *runtest.Process, id string) {
+		waiting := 0
+		if p.World.Locked(func() { waiting = len(p.World.Queue) }); waiting >= 2 && p.InHand.Redelivered != "" {
+			stuck.Add(1)
+			p.Sleep(24 * time.Hour)
+		}
+		runtest.StoreThenAck(p, id)
+	}
+	withProgram(t, hangsWhenBusy, func(t *testing.T, f *fakeTest) {
+		f.Setup.Choice.Parallel = 1
+		f.Setup.Choice.Skip = append(f.Setup.Choice.Skip, fault.Shutdown, fault.Connection)
+		single := newFakeTest(f.fakeSandbox)
+		single.Archive = judge.NewArchive()
+		without := single.history(t)
+		stuckWithout := stuck.Swap(0)
+		with := f.history(t)
+		if len(failures(with)) == 0 || stuck.Load() <= stuckWithout {
+			t.Fatalf("no chain has got stuck; the failures are %v", failures(with))
+		}
+		took := func(h *history.History) time.Duration { return h.Course.Ended.Sub(h.Course.Started) }
+		if extra := took(with) - took(without); extra > timing.DefaultPatience/2 {
+			t.Errorf("the chains have added %s to %s", extra, took(without))
+		}
+	})
 }

@@ -29,6 +29,7 @@ type finish struct {
 	ahead     time.Duration // the skipped time at the beginning
 	limit     time.Duration // for the next progress
 	extended  bool          // see overdue
+	givesUp   bool          // at the limit; see ErrSlow
 	survey    survey
 	exits     exits
 	jobs      jobWait
@@ -58,8 +59,13 @@ func (e *exits) add(now time.Time) {
 
 func (w *Waiter) begin(window timing.Window, trials []*ledger.Trial) *finish {
 	w.Ledger.With((*ledger.Records).Touch)
-	limit := timing.Patience(w.Profile, cmp.Or(window.Patience, w.Patience))
-	return &finish{Waiter: w, window: window, trials: trials, began: w.Clock.Now(), ahead: w.Course.Ahead, limit: limit, pacer: pacer{waiter: w}}
+	f := &finish{Waiter: w, window: window, trials: trials, began: w.Clock.Now(), ahead: w.Course.Ahead, pacer: pacer{waiter: w}}
+	patience := cmp.Or(window.Patience, w.Patience)
+	if f.givesUp = w.MayGiveUp && window.Patience == 0; f.givesUp { // a window's own patience is a part of the fault
+		patience = min(patience, timing.ShortcutPatience(w.Profile))
+	}
+	f.limit = timing.Patience(w.Profile, patience)
+	return f
 }
 
 func (f *finish) run(ctx context.Context) (*history.Stall, error) {

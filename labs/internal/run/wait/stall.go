@@ -2,6 +2,7 @@ package wait
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -12,6 +13,10 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
+// ErrSlow ends a run that may give up, once the program has needed longer than a healthy one would. That is no stall:
+// only a run that waits for the whole patience can tell.
+var ErrSlow = errors.New("the program is too slow for a shortcut")
+
 // checkProgress ends the wait with a stall if the program has run out of time, or if no wait can help it.
 func (f *finish) checkProgress(ctx context.Context, lastSkip time.Time) error {
 	switch {
@@ -19,6 +24,9 @@ func (f *finish) checkProgress(ctx context.Context, lastSkip time.Time) error {
 	case !f.outlook.busy:
 		return nil
 	case f.overdue(lastSkip), f.overdueByExits():
+		if f.givesUp {
+			return ErrSlow
+		}
 		return f.stallAfter(ctx, f.limit)
 	case !f.hopeless():
 		return nil

@@ -34,7 +34,9 @@ type Waiter struct {
 	Patience   time.Duration // bounds the time without progress
 	// Unnumbered is set for real messages. No footprint shows whether their work is done.
 	Unnumbered bool
-	Known      Knowledge
+	// MayGiveUp is set if the run is only a shortcut; see ErrSlow.
+	MayGiveUp bool
+	Known     Knowledge
 
 	pace   Pace
 	gaveUp bool // a job has stayed away for a whole wait
