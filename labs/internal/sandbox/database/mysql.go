@@ -22,10 +22,16 @@ type mysql struct {
 // mysqlOwn lists the server's own databases.
 const mysqlOwn = "('information_schema', 'mysql', 'performance_schema', 'sys')"
 
-// common returns the options for the creation and for each start.  A version that lacks a loose option ignores it.
+// smallCaches halves the memory of a server. Each world has one, and the kernel caches its files anyway.
+var smallCaches = []string{
+	"--innodb-buffer-pool-size=32M", "--innodb-log-buffer-size=2M", "--loose-key-buffer-size=1M", "--loose-aria-pagecache-buffer-size=4M",
+}
+
+// common returns the options for the creation and for each start. A version that lacks a loose option ignores it.
 func (m *mysql) common() []string {
 	options := []string{"--no-defaults", "--datadir=" + m.data(), "--innodb-use-native-aio=0", "--innodb-doublewrite=0",
-		"--innodb-flush-method=nosync", "--innodb-buffer-pool-size=64M", "--skip-log-bin", "--performance-schema=0"}
+		"--innodb-flush-method=nosync", "--skip-log-bin", "--performance-schema=0"}
+	options = append(options, smallCaches...)
 	if m.installation.MariaDB {
 		options = append(options, "--innodb-log-file-size=8M", "--innodb-fatal-semaphore-wait-threshold=4294967295", "--character-set-server=utf8mb4")
 	} else {
