@@ -25,6 +25,10 @@ func (s *status) next(p explore.Progress) (line string, changed bool) {
 		s.counted = p
 		return statusOf(p), true
 	}
+	isLong, isLast := p.Planned == 0, p.Number == p.Planned // only a long wait is reported without a count
+	if p.Phase == explore.Waiting && (isLong || isLast) {
+		s.counted.Left = 0 // the line may stand for minutes, and would outlast its estimate
+	}
 	if line = statusOf(p); line == "" || s.counted.Planned == 0 {
 		return line, true
 	}

@@ -33,6 +33,8 @@ func TestAWaitHasTheLatestCount(t *testing.T) {
 		{explore.Progress{Phase: explore.Injecting, Name: "on delivery", Number: 2, Planned: 31}, "fault 2/31: on delivery"},
 		{explore.Progress{Phase: explore.Suspected, Name: "on delivery"}, "fault 2/31: repeating: on delivery"},
 		{explore.Progress{Phase: explore.Waiting, Name: "it", Number: 3, Planned: 30, Left: time.Minute}, "fault 3/30, about 1m0s left: waiting for it"},
+		{explore.Progress{Phase: explore.Waiting, Name: "late work"}, "fault 3/30: waiting for late work"},
+		{explore.Progress{Phase: explore.Waiting, Name: "it", Number: 30, Planned: 30, Left: time.Second}, "fault 30/30: waiting for it"},
 		{explore.Progress{}, ""},
 	} {
 		if got, _ := s.next(step.Progress); got != step.want {
