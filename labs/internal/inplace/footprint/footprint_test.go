@@ -128,6 +128,16 @@ func TestOldRowsMayMoveOrExpire(t *testing.T) {
 	}
 }
 
+func TestARowOnItsWayHasNotMoved(t *testing.T) {
+	b := baselineOf(func(n int) []string { return after(n, "orders ref=m$") })
+	b.Singles[1].Looks = slices.Insert(b.Singles[1].Looks, 1, at("inbox ref=m3"))
+	f := Learn(b)
+	f.Age(at("inbox ref=m4"), []string{"m4"}, true)
+	if r := f.Compare(at("orders ref=m4", "inbox ref=m5"), "m5"); r.Times != 0 {
+		t.Errorf("a message that waits in the inbox gives %+v", r)
+	}
+}
+
 func TestAsideNeedsTheBodyInANewPlace(t *testing.T) {
 	b := baselineOf(func(n int) []string { return after(n, "orders ref=m$") })
 	b.Singles[1].Looks = slices.Insert(b.Singles[1].Looks, 1, at("inbox ref=m3 sum=25"))

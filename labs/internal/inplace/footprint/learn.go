@@ -213,6 +213,9 @@ func (f *Footprint) Age(s Snapshot, untouched []string, calm bool) {
 				continue
 			}
 			elsewhere := f.strays(s, number)
+			if _, had := pt.reached[number]; !had && slices.ContainsFunc(elsewhere, f.isOnTheWay) { // the message is not done yet
+				continue
+			}
 			if len(elsewhere) == 1 && s.rows(number, slices.Concat(elsewhere, pt.also, []TableID{p})) == pt.rows {
 				pt.also, f.free[elsewhere[0]] = append(pt.also, elsewhere[0]), true
 			} else if calm && pt.reached[number] {
@@ -221,6 +224,9 @@ func (f *Footprint) Age(s Snapshot, untouched []string, calm bool) {
 		}
 	}
 }
+
+// isOnTheWay reports whether a table holds a message for a while, as an inbox does.
+func (f *Footprint) isOnTheWay(p TableID) bool { return len(f.usual[p]) > 0 }
 
 // Places returns the tables of the footprint.
 func (f *Footprint) Places() []TableID { return inOrder(f.parts) }
