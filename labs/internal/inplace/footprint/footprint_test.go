@@ -138,6 +138,25 @@ func TestARowOnItsWayHasNotMoved(t *testing.T) {
 	}
 }
 
+func TestTransit(t *testing.T) {
+	b := baselineOf(func(n int) []string { return after(n, "markers ref=m$") })
+	b.Singles[1].Looks = slices.Insert(b.Singles[1].Looks, 1, at("inbox ref=m3"))
+	b.Settled = at() // a timer has purged the markers
+	data, err := Learn(b).Save()
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, err := Load(data, b)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for row, want := range map[string]bool{"inbox ref=m5": true, "inbox ref=m4": false, "markers ref=m5": false} {
+		if got := f.InTransit(at(row), "m5"); got != want {
+			t.Errorf("%s: in transit is %t", row, got)
+		}
+	}
+}
+
 func TestAsideNeedsTheBodyInANewPlace(t *testing.T) {
 	b := baselineOf(func(n int) []string { return after(n, "orders ref=m$") })
 	b.Singles[1].Looks = slices.Insert(b.Singles[1].Looks, 1, at("inbox ref=m3 sum=25"))

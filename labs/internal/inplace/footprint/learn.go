@@ -46,6 +46,7 @@ type Footprint struct {
 	shards   []TableID
 	usual    map[TableID][]store.Row // the rows that a table has held for a message at any time of its way
 	filled   map[TableID]bool        // the tables that have had any row on that way
+	transit  []TableID               // the tables that a message has left again by the end of its work, such as an inbox
 }
 
 // part is the footprint in one table.
@@ -63,6 +64,7 @@ type part struct {
 func Learn(b Baseline) *Footprint {
 	f := &Footprint{baseline: b, parts: map[TableID]*part{}, free: map[TableID]bool{}}
 	f.usual, f.filled = b.way()
+	f.transit = b.transit()
 	var uneven []TableID
 	for _, p := range inOrder(b.Settled) {
 		switch least, most := b.rows(p); {
@@ -213,7 +215,8 @@ func (f *Footprint) Age(s Snapshot, untouched []string, calm bool) {
 				continue
 			}
 			elsewhere := f.strays(s, number)
-			if _, had := pt.reached[number]; !had && slices.ContainsFunc(elsewhere, f.isOnTheWay) { // the message is not done yet
+			isOnTheWay := func(p TableID) bool { return len(f.usual[p]) > 0 }
+			if _, had := pt.reached[number]; !had && slices.ContainsFunc(elsewhere, isOnTheWay) { // the message is not done yet
 				continue
 			}
 			if len(elsewhere) == 1 && s.rows(number, slices.Concat(elsewhere, pt.also, []TableID{p})) == pt.rows {
@@ -224,9 +227,6 @@ func (f *Footprint) Age(s Snapshot, untouched []string, calm bool) {
 		}
 	}
 }
-
-// isOnTheWay reports whether a table holds a message for a while, as an inbox does.
-func (f *Footprint) isOnTheWay(p TableID) bool { return len(f.usual[p]) > 0 }
 
 // Places returns the tables of the footprint.
 func (f *Footprint) Places() []TableID { return inOrder(f.parts) }

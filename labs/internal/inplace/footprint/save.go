@@ -14,6 +14,7 @@ type saved struct {
 	Parts        map[TableID]savedPart
 	Usual        map[TableID][]store.Row
 	Free, Filled map[TableID]bool
+	Transit      []TableID
 }
 
 type savedPart struct {
@@ -27,7 +28,7 @@ type savedPart struct {
 // Save encodes the footprint as it was learned, without what later messages have shown.
 func (f *Footprint) Save() ([]byte, error) {
 	learned := Learn(f.baseline)
-	s := saved{Parts: map[TableID]savedPart{}, Usual: learned.usual, Free: learned.free, Filled: learned.filled}
+	s := saved{Parts: map[TableID]savedPart{}, Usual: learned.usual, Free: learned.free, Filled: learned.filled, Transit: learned.transit}
 	for p, pt := range learned.parts {
 		s.Parts[p] = savedPart{
 			Kind: pt.kind, Rows: pt.rows, BlankRows: pt.blank.rows, Values: pt.values, BlankValues: pt.blank.values, Also: pt.also, Unseen: pt.unseen,
@@ -46,7 +47,7 @@ func Load(data []byte, b Baseline) (*Footprint, error) {
 	if err := gob.NewDecoder(bytes.NewReader(data)).Decode(&s); err != nil {
 		return nil, fmt.Errorf("load the footprint: %w", err)
 	}
-	f := &Footprint{baseline: b, parts: map[TableID]*part{}, free: s.Free, usual: s.Usual, filled: s.Filled}
+	f := &Footprint{baseline: b, parts: map[TableID]*part{}, free: s.Free, usual: s.Usual, filled: s.Filled, transit: s.Transit}
 	for p, pt := range s.Parts {
 		f.parts[p] = &part{
 			trace: trace{pt.Rows, pt.Values}, blank: trace{pt.BlankRows, pt.BlankValues},

@@ -190,6 +190,15 @@ func (c *Comparer) KeepsAside(m *ledger.Message) bool {
 	return known && c.aside(m) != ""
 }
 
+// InTransit reads the stores, and reports whether a message is still in a table such as an inbox. Beside a probe, only
+// that probe counts.
+func (c *Comparer) InTransit(ctx context.Context, m *ledger.Message) bool {
+	if !c.Counts || c.usual == nil || !c.usual.HasTransit() {
+		return false
+	}
+	return c.usual.InTransit(c.Look(ctx, false), m.Number)
+}
+
 func (c *Comparer) aside(m *ledger.Message) string {
 	return c.usual.Aside(c.now, footprint.Message{
 		Number:  m.Number,

@@ -21,6 +21,8 @@ type Footprint interface {
 	Begun() history.Counts
 	// KeepsAside reports whether the program seems to keep an unfinished message in a store. It needs the lock.
 	KeepsAside(*ledger.Message) bool
+	// InTransit reads the stores, and reports whether a message is still in a table that others only pass through.
+	InTransit(context.Context, *ledger.Message) bool
 	// NoteStage learns from a life cycle without a fault, between two of its parts. MarkHalfway then finds the life cycles
 	// that have ended early in such a state. Both need the lock.
 	NoteStage(*ledger.Message)

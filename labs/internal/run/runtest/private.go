@@ -104,6 +104,7 @@ func (*footprint) Expect(string)                                                
 func (*footprint) HasRows() bool                                                            { return true }
 func (*footprint) Refresh(context.Context)                                                  {}
 func (*footprint) Begun() history.Counts                                                    { return history.Counts{} }
+func (*footprint) InTransit(context.Context, *ledger.Message) bool                          { return false }
 func (*footprint) KeepsAside(*ledger.Message) bool                                          { return false }
 func (*footprint) NoteStage(*ledger.Message)                                                {}
 func (*footprint) MarkHalfway(*ledger.Records)                                              {}

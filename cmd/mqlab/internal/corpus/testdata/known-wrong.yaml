@@ -116,6 +116,9 @@ twin-sweeper-fast:
 twin-sweeper-slow:
   line: none
   why: Only a fault makes the sweeper write, so its statement has no line.
+tally-loop-ends:
+  line: none
+  why: The thread's statements name no message, so they have no line.
 recovery-marks-first:
   line: none
   why: The claim at the start is not on the path of a message, so it has no line.

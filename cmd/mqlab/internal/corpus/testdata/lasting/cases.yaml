@@ -7,6 +7,11 @@ prepare: |
   pool() { compile Pool.java; topic --all --probe 'dir: done' -- $JAVA shop.Pool; }
   bulk() { start_postgres; topic --strict=poison --probe "$ORDERS" -- python bulk.py; }
   intake() { start_postgres; rabbitmq --queue orders --message "$ORDER" --probe "$ORDERS" -- python intake.py; }
+  tally() {
+    start_postgres
+    sql -c 'CREATE TABLE tally (orders int); INSERT INTO tally VALUES (0)'
+    rabbitmq --sandbox --queue orders --message "$ORDER" "$@" -- python tally.py
+  }
   victim() {
     start_mariadb
     rabbitmq --queue orders --message "$ORDER" --strict=poison \
@@ -41,6 +46,14 @@ cases:
     why: Both loops retry for ever, and only bad data is rejected.
     truth: {verdict: SAFE}
     run: intake
+  tally-loop-ends:
+    why: The thread that counts the orders ends after ten failures in a row. Each order still gets its row, and a restart counts it.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: loop-ended, line: 'tally.py:31'}
+    run: BUG=loop-ends tally --only 'the database is away while the program is idle'
+  tally-right:
+    why: Both loops retry for ever. A data error ends the program.
+    truth: {verdict: SAFE, conditions: [poison]}
+    run: tally
   victim-repeats-the-statement:
     why: After a deadlock only the failed statement is repeated, although the server has rolled back the entry too.
     truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'victim.py:18'}
