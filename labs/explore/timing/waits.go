@@ -15,8 +15,8 @@ func Patience(p *history.Profile, base time.Duration) time.Duration {
 // ShortPatience is enough for a healthy program to start and to finish its messages.
 func ShortPatience(p *history.Profile) time.Duration { return healthyWork + healthyStarts*p.Startup }
 
-// ShortcutPatience is enough for a healthy program to recover. It may have to join its group, and commit on a timer.
-func ShortcutPatience(p *history.Profile) time.Duration { return Joining(p) + p.Rhythm.Period }
+// ChainPatience is enough for a healthy program to recover in a chain. It may have to join its group, and commit on a timer.
+func ChainPatience(p *history.Profile) time.Duration { return Joining(p) + p.Rhythm.Period }
 
 // FirstCommit returns the wait for a commit whose timer has not been measured. By default it
 // outlasts the 30 s after which Kafka Streams commits.

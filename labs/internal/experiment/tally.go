@@ -28,11 +28,11 @@ func (t *tally) planned() int { return max(len(t.expected), len(t.queued), t.beg
 
 // awaited describes the fault that has been running for longest.
 func (t *tally) awaited(p *history.Profile) string {
-	oldest := "this fault to end: " + p.Describe(t.running[0].Injection)
-	if others := len(t.running) - 1; others > 0 {
-		return fmt.Sprintf("%s (and %d more)", oldest, others)
+	oldest := p.Describe(t.running[0].Injection)
+	if len(t.running) > 1 {
+		return fmt.Sprintf("%d faults, such as: %s", len(t.running), oldest)
 	}
-	return oldest
+	return "one fault: " + oldest
 }
 
 // left estimates the rest of the test from the runs so far. Besides the references that have begun, it expects one for

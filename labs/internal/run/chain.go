@@ -59,7 +59,7 @@ func (r *running) extend(ctx context.Context, f *plan.Fault, pace wait.Pace) err
 	rec, e := &r.recording, Episode{Messages: []Message{{Number: fmt.Sprint(r.next)}}, Fault: f}
 	rec.Script.Episodes, rec.Script.Pace = append(slices.Clip(rec.Script.Episodes), e), pace
 	rec.Early, rec.Class, rec.Searched = nil, "", Searched{}
-	r.Waiter.MayGiveUp = true // the fault then gets an experiment of its own, which would wait all over again
+	r.Waiter.MayGiveUp = true // a fault that seems stuck gets its own experiment, which waits in full
 	r.adoptPace()
 	if r.hasMetLastingTrouble() { // even an instance that has started meanwhile has then had errors
 		if err := r.Waiter.Retire(ctx); err != nil {

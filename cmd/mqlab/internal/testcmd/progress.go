@@ -25,9 +25,9 @@ func (s *status) next(p explore.Progress) (line string, changed bool) {
 		s.counted = p
 		return statusOf(p), true
 	}
-	isLong, isLast := p.Planned == 0, p.Number == p.Planned // only a long wait is reported without a count
-	if p.Phase == explore.Waiting && (isLong || isLast) {
-		s.counted.Left = 0 // the line may stand for minutes, and would outlast its estimate
+	// A wait may take minutes if it has no count, or if it is for the last faults. It would outlast its estimate.
+	if othersFollow := p.Number < p.Planned; p.Phase == explore.Waiting && !othersFollow {
+		s.counted.Left = 0
 	}
 	if line = statusOf(p); line == "" || s.counted.Planned == 0 {
 		return line, true

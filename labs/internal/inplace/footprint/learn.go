@@ -215,7 +215,7 @@ func (f *Footprint) Age(s Snapshot, untouched []string, calm bool) {
 				continue
 			}
 			elsewhere := f.strays(s, number)
-			isOnTheWay := func(p TableID) bool { return len(f.usual[p]) > 0 }
+			isOnTheWay := func(other TableID) bool { return len(f.usual[other]) > 0 }
 			if _, had := pt.reached[number]; !had && slices.ContainsFunc(elsewhere, isOnTheWay) { // the message is not done yet
 				continue
 			}

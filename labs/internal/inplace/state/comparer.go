@@ -190,8 +190,8 @@ func (c *Comparer) KeepsAside(m *ledger.Message) bool {
 	return known && c.aside(m) != ""
 }
 
-// InTransit reads the stores, and reports whether a message is still in a table such as an inbox. Beside a probe, only
-// that probe counts.
+// InTransit reads the stores, and reports whether a message is still in a table such as an inbox. It returns false if
+// the test has a probe.
 func (c *Comparer) InTransit(ctx context.Context, m *ledger.Message) bool {
 	if !c.Counts || c.usual == nil || !c.usual.HasTransit() {
 		return false

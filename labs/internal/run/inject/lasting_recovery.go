@@ -64,7 +64,7 @@ func (a lasting) offer(ctx context.Context) (refused bool, _ error) {
 	case failed:
 	case done:
 		a.followedUp = true
-		return false, a.followTransit(ctx, latest)
+		return false, a.checkTransit(ctx)
 	case !a.accountedFor(ctx, m):
 		return false, a.tryRestart(ctx, latest)
 	}
@@ -86,45 +86,13 @@ func (a lasting) tryRestart(ctx context.Context, latest *ledger.Trial) error {
 	}
 	_, err := a.Feeder.Await(ctx, timing.Armed(a.Profile), latest)
 	if a.Prober.Done(latest) {
-		a.noteRevival(latest)
+		a.noteDeadLoop(latest)
 	}
 	return err
 }
 
-// followTransit is tryRestart for a message that only seems done, because the rest of its work changes no row of its own.
-// Otherwise the last restart would empty its inbox, and so hide a loop that has ended.
-func (a lasting) followTransit(ctx context.Context, latest *ledger.Trial) error {
-	if !a.Profile.Clock.Skips {
-		return nil
-	}
-	if left, err := a.leavesTransit(ctx, latest); left || err != nil {
-		return err
-	}
-	if err := a.Waiter.Retire(ctx); err != nil {
-		return err
-	}
-	if _, err := a.Feeder.Await(ctx, timing.Armed(a.Profile), latest); err != nil {
-		return err
-	}
-	left, err := a.leavesTransit(ctx, latest)
-	if left {
-		a.noteRevival(latest)
-	}
-	return err
-}
-
-// leavesTransit gives a sweeper its time, unless the message has left its inbox already.
-func (a lasting) leavesTransit(ctx context.Context, latest *ledger.Trial) (left bool, err error) {
-	look := func(ctx context.Context) { left = !a.Prober.Footprint.InTransit(ctx, read.Last(latest)) }
-	if look(ctx); !left {
-		settling := wait.Settling{Trials: []*ledger.Trial{latest}, Length: timing.SweeperWait, Look: look, Until: func() bool { return left }}
-		_, err = a.Waiter.Settle(ctx, settling)
-	}
-	return left, err
-}
-
-// noteRevival takes a message that only a restart has finished.
-func (a lasting) noteRevival(latest *ledger.Trial) {
+// noteDeadLoop records a stall for a message that only a restart has finished.
+func (a lasting) noteDeadLoop(latest *ledger.Trial) {
 	if !a.Profile.Guesses.Deferred {
 		a.trial.Stall = &history.Stall{Waited: timing.SweeperWait, Owed: read.Numbers(latest.Messages), UntilRestart: true}
 	}

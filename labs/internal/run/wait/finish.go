@@ -29,7 +29,7 @@ type finish struct {
 	ahead     time.Duration // the skipped time at the beginning
 	limit     time.Duration // for the next progress
 	extended  bool          // see overdue
-	givesUp   bool          // at the limit; see ErrSlow
+	givesUp   bool          // the limit ends the wait with ErrSlow, and not with a stall
 	survey    survey
 	exits     exits
 	jobs      jobWait
@@ -61,8 +61,9 @@ func (w *Waiter) begin(window timing.Window, trials []*ledger.Trial) *finish {
 	w.Ledger.With((*ledger.Records).Touch)
 	f := &finish{Waiter: w, window: window, trials: trials, began: w.Clock.Now(), ahead: w.Course.Ahead, pacer: pacer{waiter: w}}
 	patience := cmp.Or(window.Patience, w.Patience)
-	if f.givesUp = w.MayGiveUp && window.Patience == 0; f.givesUp { // a window's own patience is a part of the fault
-		patience = min(patience, timing.ShortcutPatience(w.Profile))
+	f.givesUp = w.MayGiveUp && window.Patience == 0 // a window with its own patience expects that it may run out
+	if f.givesUp {
+		patience = min(patience, timing.ChainPatience(w.Profile))
 	}
 	f.limit = timing.Patience(w.Profile, patience)
 	return f

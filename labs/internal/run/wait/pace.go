@@ -120,8 +120,8 @@ func (p *pacer) check(moved time.Time) error {
 // LearnLongestSkip tries longer and longer skips on the resting program, until its session ends. Each client has timeouts of
 // its own, which the protocol does not show. The instance is of no use afterwards.
 //
-// The skips begin with the usual stride, which is a third of the broker's timeout, and double. None is therefore so close
-// to that timeout that the age of the latest heartbeat would decide.
+// The skips begin with the usual stride, which is a third of the broker's timeout, and double. They thus step over the
+// lengths just below that timeout, at which the age of the latest heartbeat would decide.
 func (w *Waiter) LearnLongestSkip(ctx context.Context) error {
 	switch {
 	case !w.Clock.Facts().InStep:

@@ -15,7 +15,7 @@ import (
 
 // ErrSlow ends a run that may give up, once the program has needed longer than a healthy one would. That is no stall:
 // only a run that waits for the whole patience can tell.
-var ErrSlow = errors.New("the program is too slow for a shortcut")
+var ErrSlow = errors.New("the program is too slow for a chain")
 
 // checkProgress ends the wait with a stall if the program has run out of time, or if no wait can help it.
 func (f *finish) checkProgress(ctx context.Context, lastSkip time.Time) error {

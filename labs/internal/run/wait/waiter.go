@@ -34,7 +34,7 @@ type Waiter struct {
 	Patience   time.Duration // bounds the time without progress
 	// Unnumbered is set for real messages. No footprint shows whether their work is done.
 	Unnumbered bool
-	// MayGiveUp is set if the run is only a shortcut; see ErrSlow.
+	// MayGiveUp is set in the later episodes of a chain; see ErrSlow.
 	MayGiveUp bool
 	Known     Knowledge
 
