@@ -37,7 +37,8 @@ func (r *running) startAgain(ctx context.Context) error {
 
 // erased names the places that have had lasting rows for some messages, and have none for them any more.
 func erased(before, after *compare.Changes, matcher *probe.Matcher) (places []string) {
-	namesMessage := func(value string) bool { return len(matcher.Find([]byte(value))) > 0 }
+	isEarlier := func(number string) bool { return slices.Contains(before.Numbers, number) }
+	namesMessage := func(value string) bool { return slices.ContainsFunc(matcher.Find([]byte(value)), isEarlier) }
 	isWork := func(row store.Row) bool {
 		return !row.Expires && slices.ContainsFunc(slices.Collect(maps.Values(row.Values)), namesMessage)
 	}
