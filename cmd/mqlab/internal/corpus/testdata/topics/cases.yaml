@@ -24,15 +24,15 @@ cases:
     run: on_kafka --create notices -- python notices.py
   kafka-commit-covers-the-batch:
     why: The commit after the first record covers the whole poll.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: committed-early, line: 'batch.py:23'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: committed-early, line: 'batch.py:23', also: [lost-with-malformed]}
     run: BUG=commits-each MESSAGE=$ORDER on_kafka --probe "$ROWS" -- python batch.py
   kafka-poison-takes-batch:
-    why: One malformed record makes its whole batch count as bad data.
+    why: One malformed record makes its whole batch count as bad data. Each form of batch.py has this defect.
     truth: {verdict: NOT SAFE, hazard: malformed, cause: lost-with-malformed, line: none}
     run: MESSAGE=$ORDER on_kafka --strict=malformed --probe "$ROWS" -- python batch.py
   kafka-starts-at-latest:
     why: After a crash before the first commit, the next instance begins at the end of the topic.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: starts-at-latest, line: none}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: starts-at-latest, line: none, also: [lost-with-malformed]}
     run: BUG=latest MESSAGE=$ORDER on_kafka --probe "$ROWS" -- python batch.py
   kafka-restores-changelog:
     why: The work is idempotent and the commit is last. The limit fails a test that waits for acks of the changelog.
