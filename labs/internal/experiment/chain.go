@@ -35,7 +35,7 @@ func (c *chain) play(ctx context.Context, e *entry) {
 	t, first := c.runner.test, &link{entry: e, first: true}
 	c.links = []*link{first}
 	_, _ = t.paces.perform(e.pace, e.hazard(), func(pace wait.Pace) (run.Recording, error) { // the links keep the results
-		first.pace = pace
+		first.pace, first.err = pace, nil // next may pass the link on before this run ends
 		got, err := t.pool.perform(ctx, task{canWait: true, perform: func(inWorld context.Context, w run.World) (run.Recording, error) {
 			next := func(got run.Recording) (*plan.Fault, wait.Pace) { return c.next(ctx, got) }
 			return run.Chain(inWorld, w, e.known, t.scriptOf(e, pace), next)

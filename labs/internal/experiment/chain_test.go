@@ -118,3 +118,22 @@ func TestAStuckProgramCostsItsPatienceOnlyOnce(t *testing.T) {
 		}
 	})
 }
+
+func TestAChainGoesOnAfterItsFirstFaultWasRepeatedWithShorterSkips(t *testing.T) {
+	var ended atomic.Bool
+	endsLongAfterARedelivery := func(p *runtest.Process, id string) {
+		if p.InHand.Redelivered != "" {
+			p.World.Clock.Every(5*time.Minute, func(p *runtest.Process) {
+				ended.Store(true)
+				p.Kill()
+			})(p)
+		}
+		p.Store("seen", id)
+		runtest.StoreThenAck(p, id)
+	}
+	withProgram(t, endsLongAfterARedelivery, func(t *testing.T, f *fakeTest) {
+		if h := f.history(t); len(failures(h)) > 0 || !ended.Load() {
+			t.Errorf("the failures are %v; the program has ended: %t", failures(h), ended.Load())
+		}
+	})
+}

@@ -27,16 +27,15 @@ type Private struct {
 	Times func(w *World, number string) int
 
 	world *World
-	clock *Clock
 }
 
 // Enter implements run.World.
 func (p *Private) Enter(ctx context.Context, use func(context.Context, run.Environment) error) error {
-	w := &World{Start: p.Program.Start, Handle: p.Program.Handle}
-	p.world, p.clock = w, new(Clock)
+	w := &World{Start: p.Program.Start, Handle: p.Program.Handle, Clock: new(Clock)}
+	p.world = w
 	return use(ctx, run.Environment{
 		Scenario: p.Scenario, Setup: p.Setup, Source: w.Source(), SentWord: "produced", Open: w.Open, Read: w.Read,
-		Clock: timing.System{}, Time: p.clock, Progress: func(progress.Progress) {},
+		Clock: timing.System{}, Time: w.Clock, Progress: func(progress.Progress) {},
 	})
 }
 
@@ -55,7 +54,7 @@ func (p *Private) Changes(context.Context) (d store.Difference, _ error) {
 }
 
 // Ahead implements run.World.
-func (p *Private) Ahead() time.Duration { return p.clock.Ahead() }
+func (p *Private) Ahead() time.Duration { return p.world.Clock.Ahead() }
 
 // Lists implements run.World.
 func (*Private) Lists(string) bool { return true }

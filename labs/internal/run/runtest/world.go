@@ -19,6 +19,7 @@ import (
 type World struct {
 	Start  func(*Process) // runs at each start, before the subscription; may be nil
 	Handle func(p *Process, id string)
+	Clock  *Clock // is set only in a private world
 
 	mu      sync.Mutex
 	Queue   []*wire.Delivery
