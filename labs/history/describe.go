@@ -37,12 +37,18 @@ func (p *Profile) event(f labs.Injection) (event, preposition string) {
 			return "a stall and a crash", "at"
 		}
 		return "a crash", "before"
+	case fault.KillTwin:
+		return "a crash", "before"
+	case fault.OutageKill:
+		return "an outage of the broker and a crash", "at"
 	case fault.KillWorker:
 		return "a crash of the child process", "before"
 	case fault.Cut:
 		return "a broken connection", "before"
 	case fault.Pause:
 		return "a second instance while the first is held", "before"
+	case fault.Copy:
+		return "a second copy of the request while the first is held", "before"
 	case fault.Overrun:
 		return "a long pause", "before"
 	case fault.FailWrite:
@@ -180,6 +186,9 @@ func circumstances(f labs.Injection) (text string) {
 	}
 	if f.Then.Before != "" {
 		text += ", and another during the recovery"
+	}
+	if f.Halt.Kind() == fault.KillTwin {
+		text += ", after which two instances start"
 	}
 	return text
 }
