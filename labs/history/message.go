@@ -10,6 +10,9 @@ type Message struct {
 	Trial      int    `json:"trial"`
 	Owed       int    `json:"owed,omitempty"` // copies that are in the queue or in the program's hands
 	Deliveries int    `json:"deliveries,omitempty"`
+	// Guessed counts those deliveries that have brought an unknown job. The message's job may have started it, or a
+	// scheduler may have.
+	Guessed int `json:"guessed,omitempty"`
 	// Returns is the longest series of deliveries that the broker has marked as redelivered.
 	Returns int `json:"returns,omitempty"`
 	// Redelivered is set if the message was delivered both before and after its fault began.
@@ -46,6 +49,9 @@ type Message struct {
 	// Uncommitted is set if the runs without a fault have left a step for the message in an open transaction.
 	Uncommitted Uncommitted `json:"uncommitted,omitzero"`
 }
+
+// Recognized returns how often the message itself has been delivered.
+func (m *Message) Recognized() int { return m.Deliveries - m.Guessed }
 
 // Uncommitted is a change or a publish that the program has neither committed nor rolled back.
 type Uncommitted struct {

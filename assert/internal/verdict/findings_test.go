@@ -91,6 +91,17 @@ func TestUncommittedDuplicateNeedsThePreviousFault(t *testing.T) {
 	}
 }
 
+func TestOnlyItsOwnDeliveriesShowThatAFinishedJobCircles(t *testing.T) {
+	for guessed, want := range map[int]string{0: circles.word, 28: ""} {
+		h := loadHistory(t, "never-returned")
+		h.Looks[1].Changed = map[string]int{"2": 1}
+		h.Messages[1].Deliveries, h.Messages[1].Guessed = 30, guessed
+		if f := Findings(h)[1]; f.Cause != want {
+			t.Errorf("with %d guessed deliveries, the finding is %+v", guessed, f)
+		}
+	}
+}
+
 func TestObstacleNeverPasses(t *testing.T) {
 	if got := Verdict(Findings(loadHistory(t, "obstacle-after-untried-fault"))); got != Inconclusive {
 		t.Errorf("the test is %s, want %s", got, Inconclusive)

@@ -84,7 +84,7 @@ func (v *view) whyHarmed(m *history.Message) *diagnosis {
 	case v.times[m.Number]-v.repeats[m] > 1:
 		return v.whyDuplicated(m)
 	case v.keepsComingBack(m):
-		return finishedJobCircles.detailed(strconv.Itoa(m.Deliveries))
+		return finishedJobCircles.detailed(strconv.Itoa(m.Recognized()))
 	case v.stillOwed(m):
 		return waiting.detailed(v.Profile.Source.Name)
 	}

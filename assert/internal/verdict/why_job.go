@@ -59,9 +59,9 @@ func (v *view) keepsComingBack(m *history.Message) bool {
 	}
 	usual := 1
 	for _, other := range v.own[0] {
-		usual = max(usual, other.Deliveries)
+		usual = max(usual, other.Recognized())
 	}
-	return m.Deliveries >= history.ManyAttempts*usual
+	return m.Recognized() >= history.ManyAttempts*usual
 }
 
 // mayBeGivenUp reports whether the queue had a reason to take a job for failed.

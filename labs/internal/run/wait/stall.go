@@ -152,7 +152,7 @@ func (w *Waiter) Describe(st ledger.State, waited time.Duration, trials ...*ledg
 		stall.Restarted = !r.Latest().Ready
 		stall.Complaint, stall.Silent = r.Current.Complaint, r.Current.SilentServer()
 		for _, m := range ledger.MessagesOf(trials) {
-			if m.Deliveries > timing.Circling {
+			if m.Recognized() > timing.Circling {
 				stall.Circling = append(stall.Circling, m.Number)
 			}
 		}

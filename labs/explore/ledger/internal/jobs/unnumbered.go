@@ -43,25 +43,35 @@ func (u *unnumbered) brings(a units.Answer) bool {
 	return u.fetch.Brings(a) && !isScheduled
 }
 
-// identify takes a job for one that has come before, or else for the oldest one that waits. A wrong guess can
-// change a wait or a reason, but the verdict rests on the probes. sent holds the jobs of the current trial.
-func (u *unnumbered) identify(data []byte, sent []*work.Item, hasFault bool) []string {
+// returning finds the known jobs in the answer to another request than the usual fetch, such as the claim of an expired
+// job. A shorter answer than a job may only happen to have the same number.
+func (u *unnumbered) returning(a units.Answer, data []byte) []string {
+	if a.Server != u.fetch.Server || a.Request == u.fetch.Request || a.Size < u.fetch.Size {
+		return nil
+	}
+	return u.jobs.Find(data)
+}
+
+// identify takes a job for one that has come before, or else for the oldest one that waits. For any other job, it guesses
+// that the latest one has started it. A wrong guess can change a wait or a reason, but must never decide a verdict.
+// sent holds the jobs of the current trial.
+func (u *unnumbered) identify(data []byte, sent []*work.Item, hasFault bool) (numbers []string, guessed bool) {
 	waiting := slices.IndexFunc(sent, func(job *work.Item) bool { return job.Owed > 0 })
 	known := u.jobs.Find(data)
 	if waiting >= 0 && !hasFault { // the baseline run shows what all jobs share
 		known = nil
 	}
 	if known != nil {
-		return known
+		return known, false
 	}
 	if waiting >= 0 {
 		u.jobs.Add(sent[waiting].Number, data)
-		return []string{sent[waiting].Number}
+		return []string{sent[waiting].Number}, false
 	}
 	if len(sent) == 0 {
-		return nil
+		return nil, false
 	}
-	return []string{sent[len(sent)-1].Number} // a job may start further jobs
+	return []string{sent[len(sent)-1].Number}, true
 }
 
 // WatchIdle notes that the first job is done, so that further samples show an idle worker.

@@ -1,12 +1,15 @@
 package jobs
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/requests"
+	"github.com/mqlab/mqlab/labs/explore/ledger/internal/work"
+	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -17,6 +20,42 @@ func TestScheduledJobsDoNotHideTheQueue(t *testing.T) {
 	q.Server, q.unnumbered.busy, q.unnumbered.idle = "postgres", []units.Answer{pop(400)}, []units.Answer{pop(3), pop(970), pop(3)}
 	if !FollowUnnumbered(&q) || !q.unnumbered.brings(pop(410)) || q.unnumbered.brings(pop(970)) {
 		t.Errorf("the queue is %+v", q)
+	}
+}
+
+func TestAnUnknownJobIsOnlyAGuess(t *testing.T) {
+	t.Parallel()
+	var u unnumbered
+	job := &work.Item{Message: &history.Message{Number: "7", Owed: 1}}
+	for _, c := range []struct {
+		data    string
+		guessed bool
+	}{{"crawl a1b2", false}, {"sweep c3d4", true}, {"crawl a1b2", false}} {
+		numbers, guessed := u.identify([]byte(c.data), []*work.Item{job}, true)
+		if !slices.Equal(numbers, []string{job.Number}) || guessed != c.guessed {
+			t.Errorf("%q counts for %v; it is a guess: %t", c.data, numbers, guessed)
+		}
+		job.Owed = 0
+	}
+}
+
+func TestAJobMayReturnThroughAnotherRequest(t *testing.T) {
+	t.Parallel()
+	u := unnumbered{fetch: units.Answer{Server: "redis", Request: "XREADGROUP", Size: 12}}
+	u.jobs.Add("7", []byte("1700-0 row 3"))
+	for _, c := range []struct {
+		server, data string
+		want         []string
+	}{
+		{"redis", "0-0 1700-0 row 3", []string{"7"}},
+		{"redis", "0-0 1800-0 row 4", nil},
+		{"redis", "1700-0 3", nil},
+		{"postgres", "0-0 1700-0 row 3", nil},
+	} {
+		claim := units.Answer{Server: c.server, Request: "XAUTOCLAIM", Size: len(c.data)}
+		if got := u.returning(claim, []byte(c.data)); !slices.Equal(got, c.want) {
+			t.Errorf("%+v: got %v", c, got)
+		}
 	}
 }
 

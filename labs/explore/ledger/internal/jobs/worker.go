@@ -46,23 +46,24 @@ type Trial struct {
 	Hide     func(string) string
 }
 
-// JobsIn returns the jobs in an answer, which has had size bytes on the wire.
-func (w *Worker) JobsIn(server string, size int, a requests.Answer, t Trial) []string {
+// JobsIn returns the jobs in an answer, which has had size bytes on the wire. guessed is set if the answer has an
+// unknown job, which counts for the latest of the test's jobs.
+func (w *Worker) JobsIn(server string, size int, a requests.Answer, t Trial) (numbers []string, guessed bool) {
 	u := &w.queue.unnumbered
 	outline := units.Answer{Server: server, Request: a.Request.ToQueue(nil).Name(), Size: size, Waiting: a.Early}
 	if u.brings(outline) {
 		return u.identify(a.Data, t.Jobs, t.HasFault)
 	}
 	if u.active() {
-		return nil
+		return u.returning(outline, a.Data), false
 	}
 	if t.First && !isError(a) {
 		u.sample(outline, a.Request, w.queue.Server != "")
 	}
 	if !w.queue.mayBeOn(server) {
-		return nil
+		return nil, false
 	}
-	return t.Matcher.FindEncoded(a.Data)
+	return t.Matcher.FindEncoded(a.Data), false
 }
 
 // isError also recognizes the error of a Redis script, which Answer.Error leaves out. An error is longer than the usual

@@ -81,7 +81,8 @@ func (r Recorder) Received(m moment.Moment, data []byte) (numbers []string) {
 	}
 	r.producer.fetching = r.CallsProgram() && r.mayHaveJob()
 	inHand := func(n string) bool { return slices.Contains(by.handler.Hand, &r.messages[n].work) }
-	numbers = slices.DeleteFunc(by.worker.JobsIn(m.Target, len(data), r.Answered(m, data), r.jobTrial()), inHand)
+	numbers, guessed := by.worker.JobsIn(m.Target, len(data), r.Answered(m, data), r.jobTrial())
+	numbers = slices.DeleteFunc(numbers, inHand)
 	if len(numbers) == 0 {
 		return nil
 	}
@@ -96,6 +97,9 @@ func (r Recorder) Received(m moment.Moment, data []byte) (numbers []string) {
 	q.Server, q.Fetched = m.Target, r.Moved
 	for _, n := range numbers {
 		r.fetched(r.messages[n], data)
+		if guessed {
+			r.messages[n].Guessed++
+		}
 	}
 	return numbers
 }

@@ -35,6 +35,11 @@ cases:
     truth: {verdict: NOT SAFE, hazard: crash, cause: circles, line: 'unacked.py:20'}
     run: |
       on_redis --setup "redis-cli XGROUP CREATE orders shop 0 MKSTREAM" --send "redis-cli XADD orders '*' id order-{n}" --fail-fast -- python unacked.py
+  duplicate-of-row-never-acknowledged:
+    why: The same defect, with an entry that holds only the key of a row.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: circles, line: 'unacked_row.py:23'}
+    run: |
+      on_redis --setup "redis-cli XGROUP CREATE orders shop 0 MKSTREAM" --send 'python unacked_row.py order-{n}' --fail-fast -- python unacked_row.py
   duplicate-requeued:
     why: After a crash before the ack, the order is requeued for ever.
     truth: {verdict: NOT SAFE, hazard: crash, cause: circles, line: 'requeues.py:11'}
