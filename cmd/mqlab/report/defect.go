@@ -20,6 +20,7 @@ type Story struct {
 	Family    string        `json:"family,omitempty" jsonschema:"a fault without gaps counts for the first defect of its family"`
 	Stretch   int           `json:"stretch,omitempty" jsonschema:"faults with different numbers show different defects, unless they blame the same line"`
 	Overwrite string        `json:"overwrite,omitempty" jsonschema:"a column that a late message of a life cycle has changed; faults that share it show the same defect"`
+	InBatch   bool          `json:"inBatch,omitempty" jsonschema:"the fault has struck amid several messages; it counts for an earlier defect with the same cause and damage"`
 	InLibrary bool          `json:"inLibrary,omitempty" jsonschema:"the fault has struck a step that no line of the user's code makes"`
 	Exposure  string        `json:"exposure,omitempty" jsonschema:"what the fault does"`
 	Intricacy int           `json:"intricacy,omitempty" jsonschema:"the fault with the lowest value is the easiest to follow"`
@@ -146,12 +147,21 @@ func (d Defect) sharesGapWith(other Defect) bool {
 	return d.Stretch > 0 && d.Stretch == other.Stretch && d.Place.String() == other.Place.String()
 }
 
+// harmsLike reports whether a fault amid several messages has done the same damage as another fault. The harmed message
+// may have been at any step when the fault struck, so its blame counts for less than that.
+func (d Defect) harmsLike(earlier Defect) bool {
+	if !d.InBatch || d.Diff == nil || d.Cause != earlier.Cause {
+		return false
+	}
+	return slices.EqualFunc(d.Diff, earlier.Diff, func(a, b Change) bool { return a.Place == b.Place })
+}
+
 func (d Defect) sameAs(earlier Defect) bool {
 	sameRemedy := d.Advice != "" && d.Advice == earlier.Advice
 	switch {
 	case sameRemedy && !d.Fails() && !earlier.Fails():
 		return true
-	case d.sharesGapWith(earlier), d.Overwrite != "" && d.Overwrite == earlier.Overwrite:
+	case d.sharesGapWith(earlier), d.harmsLike(earlier), d.Overwrite != "" && d.Overwrite == earlier.Overwrite:
 		return true
 	case d.Gaps == nil, earlier.Gaps == nil:
 		return sameRemedy || d.Family == earlier.Family && d.Outcome == earlier.Outcome

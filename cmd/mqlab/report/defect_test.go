@@ -104,6 +104,27 @@ func TestAHarmlessCrashPartsTwoDefects(t *testing.T) {
 	}
 }
 
+func TestAFaultInABatchCountsForADefectWithTheSameDamage(t *testing.T) {
+	t.Parallel()
+	var d Document
+	add := func(name, place string, inBatch bool) {
+		f := &evidence.Finding{Fault: name, Hazard: name, Outcome: evidence.Lost, Cause: "event-lost"}
+		story := Story{Gaps: []string{name}, Diff: []Change{{Place: place}}, InBatch: inBatch}
+		d.Runs = append(d.Runs, Run{Report: &assert.Report{Finding: f}, Story: &story})
+	}
+	add("handler", "refunds", false)
+	add("batch", "refunds", true)
+	add("relay", "refunds", false)
+	add("other damage", "charges", true)
+	var got []string
+	for _, defect := range d.Defects("") {
+		got = append(got, defect.foundBy())
+	}
+	if want := "handler; and 1 more (batch)|relay|other damage"; strings.Join(got, "|") != want {
+		t.Errorf("the defects are %q, want %q", got, want)
+	}
+}
+
 func TestALateMessageIsOneDefect(t *testing.T) {
 	t.Parallel()
 	var d Document

@@ -79,6 +79,7 @@ func (d *defect) story() *report.Story {
 	s := &report.Story{
 		Title: d.title(), Steps: d.stepsAroundGap(), Comparison: d.comparison(), Diff: d.diff(), Exception: d.exception(),
 		Intricacy: d.trial.Intricacy(), Family: d.blame.Family, Stretch: d.blame.Stretch, Overwrite: d.overwrite(),
+		InBatch: d.trial.Fault.Messages > 1,
 	}
 	if d.trial.Kind != "" {
 		s.Exposure = d.history.Profile.Describe(d.trial.Fault)
