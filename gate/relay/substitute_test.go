@@ -111,6 +111,25 @@ func TestFailureHasTheEffectOfTheRealError(t *testing.T) {
 	}
 }
 
+func TestADeadlockStrikesInAPipelineBeforeItsSync(t *testing.T) {
+	db := connect(t, databasetest.Open(t, labs.Postgres).Address, true, operation.Deadlock)
+	need(db.ExecContext(t.Context(), "CREATE TEMPORARY TABLE t (id text)"))(t)
+	err := db.Raw(func(driver any) error {
+		conn, _ := driver.(*stdlib.Conn)
+		pipeline := conn.Conn().PgConn().StartPipeline(t.Context())
+		for _, id := range []string{"first", "doomed", "last"} {
+			pipeline.SendQueryParams("INSERT INTO t VALUES ($1)", [][]byte{[]byte(id)}, nil, nil, nil)
+			need(0, pipeline.Flush())(t)
+		}
+		return errors.Join(pipeline.Sync(), pipeline.Close())
+	})
+	var rows int
+	need(0, db.QueryRowContext(t.Context(), "SELECT count(*) FROM t").Scan(&rows))(t)
+	if err == nil || !strings.Contains(err.Error(), "SQLSTATE 40P01") || rows != 0 {
+		t.Errorf("got %v and %d rows", err, rows)
+	}
+}
+
 func TestAbsentServerRefusesConnections(t *testing.T) {
 	for network, address := range map[string]string{"tcp": "127.0.0.1:0", "unix": t.TempDir() + "/s"} {
 		server := need(new(net.ListenConfig).Listen(t.Context(), network, address))(t)

@@ -65,17 +65,31 @@ func failInPostgres(data []byte, ops []Operation, f Failure) (_ Substitute, poss
 	if f == Deadlock {
 		sql = "DO $$BEGIN RAISE deadlock_detected USING MESSAGE = 'deadlock detected', DETAIL = 'Injected by mqlab.'; END$$"
 	}
-	var failing pgproto3.FrontendMessage = &pgproto3.Query{String: sql}
-	replaced := 1
-	switch {
+	failing, replaced := []pgproto3.FrontendMessage{&pgproto3.Query{String: sql}}, 1
+	switch sync := slices.IndexFunc(messages[at:], func(m []byte) bool { return m[0] == 'S' }); {
 	case messages[at][0] == 'Q':
 	case f == BadData: // the error comes while the statement is parsed, and the server skips to the next Sync
-		failing = &pgproto3.Parse{Name: "mqlab", Query: sql}
+		failing = []pgproto3.FrontendMessage{&pgproto3.Parse{Name: "mqlab", Query: sql}}
+	case sync < 0: // a pipeline sends its Sync later, and expects no ReadyForQuery before that
+		failing = []pgproto3.FrontendMessage{&pgproto3.Parse{Query: sql}, &pgproto3.Bind{}, &pgproto3.Execute{}}
+		if at > 0 && parsesUnnamed(messages[at-1]) { // the client expects the answer to only one Parse
+			at, replaced = at-1, 2
+		}
 	default: // a query ends with ReadyForQuery, so it also stands for the Sync
-		replaced += slices.IndexFunc(messages[at:], func(m []byte) bool { return m[0] == 'S' })
+		replaced += sync
 	}
-	encoded, err := failing.Encode(nil)
-	return Substitute{Request: slices.Concat(slices.Replace(messages, at, at+replaced, encoded)...)}, err == nil && replaced > 0
+	request := slices.Concat(messages[:at]...)
+	for _, m := range failing {
+		var err error
+		if request, err = m.Encode(request); err != nil {
+			return Substitute{}, false
+		}
+	}
+	return Substitute{Request: append(request, slices.Concat(messages[at+replaced:]...)...)}, true
+}
+
+func parsesUnnamed(message []byte) bool {
+	return message[0] == 'P' && bytes.HasPrefix(message[5:], []byte{0})
 }
 
 // typedMessages splits the data of a PostgreSQL client. The result is nil unless all messages are whole.
