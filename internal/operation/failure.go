@@ -66,17 +66,18 @@ func failInPostgres(data []byte, ops []Operation, f Failure) (_ Substitute, poss
 		sql = "DO $$BEGIN RAISE deadlock_detected USING MESSAGE = 'deadlock detected', DETAIL = 'Injected by mqlab.'; END$$"
 	}
 	failing, replaced := []pgproto3.FrontendMessage{&pgproto3.Query{String: sql}}, 1
-	switch sync := slices.IndexFunc(messages[at:], func(m []byte) bool { return m[0] == 'S' }); {
+	untilSync := slices.IndexFunc(messages[at:], func(m []byte) bool { return m[0] == 'S' })
+	switch {
 	case messages[at][0] == 'Q':
 	case f == BadData: // the error comes while the statement is parsed, and the server skips to the next Sync
 		failing = []pgproto3.FrontendMessage{&pgproto3.Parse{Name: "mqlab", Query: sql}}
-	case sync < 0: // a pipeline sends its Sync later, and expects no ReadyForQuery before that
+	case untilSync < 0: // a pipeline sends its Sync later, and expects no ReadyForQuery before that
 		failing = []pgproto3.FrontendMessage{&pgproto3.Parse{Query: sql}, &pgproto3.Bind{}, &pgproto3.Execute{}}
 		if at > 0 && parsesUnnamed(messages[at-1]) { // the client expects the answer to only one Parse
 			at, replaced = at-1, 2
 		}
 	default: // a query ends with ReadyForQuery, so it also stands for the Sync
-		replaced += sync
+		replaced += untilSync
 	}
 	request := slices.Concat(messages[:at]...)
 	for _, m := range failing {

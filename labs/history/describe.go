@@ -40,7 +40,7 @@ func (p *Profile) event(f labs.Injection) (event, preposition string) {
 	case fault.KillTwin:
 		return "a crash", "before"
 	case fault.OutageKill:
-		return "an outage of the broker and a crash", "at"
+		return "an outage of the broker", "at"
 	case fault.KillWorker:
 		return "a crash of the child process", "before"
 	case fault.Cut:
@@ -187,8 +187,11 @@ func circumstances(f labs.Injection) (text string) {
 	if f.Then.Before != "" {
 		text += ", and another during the recovery"
 	}
-	if f.Halt.Kind() == fault.KillTwin {
+	switch f.Halt.Kind() {
+	case fault.KillTwin:
 		text += ", after which two instances start"
+	case fault.OutageKill:
+		text += ", which ends in a crash"
 	}
 	return text
 }

@@ -31,7 +31,7 @@ func TestDescribe(t *testing.T) {
 		"a crash after the first ack, with 6 messages at once": {Messages: 6, Halt: labs.Strike{After: moment.Ack}},
 
 		"a crash before the second COMMIT, after which two instances start":             before(fault.KillTwin, "COMMIT", 2),
-		"an outage of the broker and a crash at the publish to receipts":                before(fault.OutageKill, "publish", 0),
+		"an outage of the broker at the publish to receipts, which ends in a crash":     before(fault.OutageKill, "publish", 0),
 		"a second copy of the request while the first is held before the second COMMIT": before(fault.Copy, "COMMIT", 2),
 	} {
 		if got := p.Describe(f); got != want {

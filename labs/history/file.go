@@ -141,6 +141,8 @@ func (h *History) checkMessages() error {
 			return fmt.Errorf("messages[%d] refers to a trial that does not exist", i)
 		case !slices.Contains(endings, m.Ending):
 			return fmt.Errorf("messages[%d]: the ending %q is unknown", i, m.Ending)
+		case m.Guessed < 0 || m.Guessed > max(0, m.Deliveries):
+			return fmt.Errorf(`messages[%d]: "guessed" must lie between 0 and "deliveries"`, i)
 		}
 	}
 	return nil

@@ -32,6 +32,7 @@ func TestParseNamesTheDamage(t *testing.T) {
 		"trials[1] has no messages":               {`"trial": 1`, `"trial": 0`},
 		"messages[1] refers to a trial":           {`"trial": 1`, `"trial": -1`},
 		`messages[1]: the ending "ok" is unknown`: {`"acked"`, `"ok"`},
+		`messages[1]: "guessed" must lie between`: {`"acked"`, `"acked", "guessed": 999`},
 		"looks[0] refers to a probe":              {`{"changed"`, `{"probe": 1, "changed"`},
 		"looks[0]: a count must not be":           {`{"1": 1}`, `{"1": -1}`},
 	} {

@@ -10,8 +10,7 @@ type Message struct {
 	Trial      int    `json:"trial"`
 	Owed       int    `json:"owed,omitempty"` // copies that are in the queue or in the program's hands
 	Deliveries int    `json:"deliveries,omitempty"`
-	// Guessed counts those deliveries that have brought an unknown job. The message's job may have started it, or a
-	// scheduler may have.
+	// Guessed counts the deliveries of unknown jobs that were attributed to this message. They may come from a scheduler.
 	Guessed int `json:"guessed,omitempty"`
 	// Returns is the longest series of deliveries that the broker has marked as redelivered.
 	Returns int `json:"returns,omitempty"`

@@ -148,7 +148,7 @@ func (d Defect) sharesGapWith(other Defect) bool {
 }
 
 // harmsLike reports whether a fault amid several messages has done the same damage as another fault. The harmed message
-// may have been at any step when the fault struck, so its blame counts for less than that.
+// may have been at any step when the fault struck, so the damage is a better guide than the blamed line.
 func (d Defect) harmsLike(earlier Defect) bool {
 	if !d.InBatch || d.Diff == nil || d.Cause != earlier.Cause {
 		return false
@@ -158,10 +158,11 @@ func (d Defect) harmsLike(earlier Defect) bool {
 
 func (d Defect) sameAs(earlier Defect) bool {
 	sameRemedy := d.Advice != "" && d.Advice == earlier.Advice
+	sameOverwrite := d.Overwrite != "" && d.Overwrite == earlier.Overwrite
 	switch {
 	case sameRemedy && !d.Fails() && !earlier.Fails():
 		return true
-	case d.sharesGapWith(earlier), d.harmsLike(earlier), d.Overwrite != "" && d.Overwrite == earlier.Overwrite:
+	case d.sharesGapWith(earlier), d.harmsLike(earlier), sameOverwrite:
 		return true
 	case d.Gaps == nil, earlier.Gaps == nil:
 		return sameRemedy || d.Family == earlier.Family && d.Outcome == earlier.Outcome

@@ -43,17 +43,18 @@ func (u *unnumbered) brings(a units.Answer) bool {
 	return u.fetch.Brings(a) && !isScheduled
 }
 
-// returning finds the known jobs in the answer to another request than the usual fetch, such as the claim of an expired
-// job. A shorter answer than a job may only happen to have the same number.
-func (u *unnumbered) returning(a units.Answer, data []byte) []string {
-	if a.Server != u.fetch.Server || a.Request == u.fetch.Request || a.Size < u.fetch.Size {
+// returning finds the known jobs that a request other than the usual fetch has claimed, such as expired ones. A read only
+// lists jobs, and an answer that is shorter than a job may contain the same ID by chance.
+func (u *unnumbered) returning(a units.Answer, request moment.Moment, data []byte) []string {
+	mayClaim := a.Server == u.fetch.Server && a.Request != u.fetch.Request && !request.Reads
+	if !mayClaim || a.Size < u.fetch.Size {
 		return nil
 	}
 	return u.jobs.Find(data)
 }
 
-// identify takes a job for one that has come before, or else for the oldest one that waits. For any other job, it guesses
-// that the latest one has started it. A wrong guess can change a wait or a reason, but must never decide a verdict.
+// identify matches a job to one that has come before, or else to the oldest one that waits. For any other job, it guesses
+// that the latest one has started it. Such a guess must not count as a job that keeps coming back.
 // sent holds the jobs of the current trial.
 func (u *unnumbered) identify(data []byte, sent []*work.Item, hasFault bool) (numbers []string, guessed bool) {
 	waiting := slices.IndexFunc(sent, func(job *work.Item) bool { return job.Owed > 0 })

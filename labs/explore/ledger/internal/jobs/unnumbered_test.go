@@ -45,15 +45,17 @@ func TestAJobMayReturnThroughAnotherRequest(t *testing.T) {
 	u.jobs.Add("7", []byte("1700-0 row 3"))
 	for _, c := range []struct {
 		server, data string
+		reads        bool
 		want         []string
 	}{
-		{"redis", "0-0 1700-0 row 3", []string{"7"}},
-		{"redis", "0-0 1800-0 row 4", nil},
-		{"redis", "1700-0 3", nil},
-		{"postgres", "0-0 1700-0 row 3", nil},
+		{"redis", "0-0 1700-0 row 3", false, []string{"7"}},
+		{"redis", "0-0 1700-0 row 3", true, nil},
+		{"redis", "0-0 1800-0 row 4", false, nil},
+		{"redis", "1700-0 3", false, nil},
+		{"postgres", "0-0 1700-0 row 3", false, nil},
 	} {
 		claim := units.Answer{Server: c.server, Request: "XAUTOCLAIM", Size: len(c.data)}
-		if got := u.returning(claim, []byte(c.data)); !slices.Equal(got, c.want) {
+		if got := u.returning(claim, moment.Moment{Reads: c.reads}, []byte(c.data)); !slices.Equal(got, c.want) {
 			t.Errorf("%+v: got %v", c, got)
 		}
 	}

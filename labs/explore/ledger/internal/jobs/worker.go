@@ -55,7 +55,7 @@ func (w *Worker) JobsIn(server string, size int, a requests.Answer, t Trial) (nu
 		return u.identify(a.Data, t.Jobs, t.HasFault)
 	}
 	if u.active() {
-		return u.returning(outline, a.Data), false
+		return u.returning(outline, a.Request, a.Data), false
 	}
 	if t.First && !isError(a) {
 		u.sample(outline, a.Request, w.queue.Server != "")
