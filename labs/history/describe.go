@@ -21,54 +21,42 @@ func (p *Profile) Describe(f labs.Injection) string {
 	case fault.AlwaysFail:
 		return "a message that always fails, among good ones"
 	}
-	event, preposition := p.event(f)
-	place := p.place(f, preposition)
-	if event == "" || place == "" {
+	e := eventOf(f.Halt)
+	place := p.place(f, e.preposition)
+	if e.name == "" || place == "" {
 		return f.Name
 	}
-	return event + " " + place + circumstances(f)
+	return e.name + " " + place + circumstances(f)
 }
 
-// event names what happens, and the word that joins it to a step.
-func (p *Profile) event(f labs.Injection) (event, preposition string) {
-	switch f.Halt.Kind() {
-	case fault.Kill:
-		if f.Halt.Stall {
-			return "a stall and a crash", "at"
-		}
-		return "a crash", "before"
-	case fault.KillTwin:
-		return "a crash", "before"
-	case fault.OutageKill:
-		return "an outage of the broker", "at"
-	case fault.KillWorker:
-		return "a crash of the child process", "before"
-	case fault.Cut:
-		return "a broken connection", "before"
-	case fault.Pause:
-		return "a second instance while the first is held", "before"
-	case fault.Copy:
-		return "a second copy of the request while the first is held", "before"
-	case fault.Overrun:
-		return "a long pause", "before"
-	case fault.FailWrite:
-		return "an error", "at"
-	case fault.Deadlock:
-		return "a deadlock", "at"
-	case fault.Alarm:
-		return "a timeout", "at"
-	case fault.Unavailable:
-		return "a 503", "for"
-	case fault.LoseAnswer:
-		return "a lost answer", "to"
-	case fault.NeverAnswer:
-		return "no answer", "to"
-	case fault.Refuse:
-		return "the broker's refusal", "of"
-	case fault.DropConfirm:
-		return "a lost confirm", "of"
+// event names what happens, and has the word that joins it to a step.
+type event struct{ name, preposition string }
+
+var events = map[*fault.Kind]event{
+	fault.Kill:        {"a crash", "before"},
+	fault.KillTwin:    {"a crash", "before"},
+	fault.OutageKill:  {"an outage of the broker", "at"},
+	fault.KillWorker:  {"a crash of the child process", "before"},
+	fault.Cut:         {"a broken connection", "before"},
+	fault.Pause:       {"a second instance while the first is held", "before"},
+	fault.Copy:        {"a second copy of the request while the first is held", "before"},
+	fault.Overrun:     {"a long pause", "before"},
+	fault.FailWrite:   {"an error", "at"},
+	fault.Deadlock:    {"a deadlock", "at"},
+	fault.Alarm:       {"a timeout", "at"},
+	fault.Unavailable: {"a 503", "for"},
+	fault.LoseAnswer:  {"a lost answer", "to"},
+	fault.NeverAnswer: {"no answer", "to"},
+	fault.Refuse:      {"the broker's refusal", "of"},
+	fault.DropConfirm: {"a lost confirm", "of"},
+}
+
+// eventOf returns zero for a fault that is described by its name.
+func eventOf(halt labs.Strike) event {
+	if halt.Kind() == fault.Kill && halt.Stall {
+		return event{"a stall and a crash", "at"}
 	}
-	return "", ""
+	return events[halt.Kind()]
 }
 
 // place says where a fault strikes, or returns "".
