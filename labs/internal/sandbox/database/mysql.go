@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -11,6 +12,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"syscall"
+
+	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
 )
 
 // mysql is MySQL or MariaDB.
@@ -108,14 +111,15 @@ func (m *mysql) admit(ctx context.Context, a Account) error {
 func backquoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 // marks relies on InnoDB, which forgets the time of a table's latest change at each start, and sets it at each commit.
-// A table that is truncated or altered gets another file.
+// A table that is truncated, altered or renamed gets another file, or a change to its file.
 func (m *mysql) marks(ctx context.Context, _ bool) (map[table]string, error) {
 	rows, err := query(ctx, m.probe(""), `SELECT table_schema, table_name, update_time, create_time FROM information_schema.tables
 		WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN `+mysqlOwn)
 	marks := map[table]string{}
 	for _, r := range rows {
-		mark := m.stampOf(strings.ReplaceAll(filepath.Join(r[0], r[1]+".ibd"), "-", "@002d")) + r[3]
-		if r[2] != "" {
+		changed, noFile := folder.ChangeTime(filepath.Join(m.data(), strings.ReplaceAll(filepath.Join(r[0], r[1]+".ibd"), "-", "@002d")))
+		mark := fmt.Sprint(changed.UnixNano(), r[3])
+		if r[2] != "" || noFile != nil {
 			mark = unmarked
 		}
 		marks[table{r[0], r[1]}] = mark

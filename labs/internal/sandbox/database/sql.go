@@ -4,9 +4,6 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/mqlab/mqlab/labs"
@@ -77,14 +74,4 @@ func (db session) run(ctx context.Context, statements ...string) error {
 func (db session) runResults(ctx context.Context, text string, args ...any) error {
 	rows, err := db.rows(ctx, text, args...)
 	return cmp.Or(err, db.run(ctx, slices.Concat(rows...)...))
-}
-
-// stampOf returns a text that changes with a file in the server's data, or unmarked.
-func (s *Server) stampOf(file string) string {
-	const segment = 1 << 30 // bytes; PostgreSQL goes on in another file
-	info, err := os.Stat(filepath.Join(s.data(), file))
-	if err != nil || info.IsDir() || info.Size() >= segment {
-		return unmarked
-	}
-	return fmt.Sprint(file, info.Size(), info.ModTime().UnixNano())
 }

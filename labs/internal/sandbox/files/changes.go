@@ -5,10 +5,10 @@ import (
 	"context"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
@@ -27,8 +27,9 @@ func (f *Files) Changes(ctx context.Context, since *Files, d *store.Difference) 
 			}
 		})
 	}
+	equalAt := slices.MaxFunc([]time.Time{since.restored, f.restored}, time.Time.Compare)
 	for path := range suspects {
-		if differs(before.Link(path), after.Link(path)) {
+		if folder.Differs(before.Link(path), after.Link(path), equalAt) {
 			changed[min(store.DataFile(before, path), store.DataFile(after, path))] = true // a database sorts before its journal
 		}
 	}
@@ -65,18 +66,6 @@ func addTree(paths map[string]bool, v confine.View, path string) {
 		paths[filepath.Join(path, below[len(root):])] = true
 		return nil
 	})
-}
-
-func differs(before, after string) bool {
-	a, _ := os.Lstat(before) // nil for a missing file
-	b, _ := os.Lstat(after)
-	switch {
-	case a == nil || b == nil:
-		return a != b
-	case a.IsDir():
-		return !b.IsDir()
-	}
-	return !folder.Same(a, b)
 }
 
 func (f *Files) compareWith(ctx context.Context, since *Files, path string, d *store.Difference) error {

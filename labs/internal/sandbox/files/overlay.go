@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/tempdir"
@@ -18,8 +19,9 @@ import (
 // overlay is a mount namespace in which all mounts are read-only, and overlays cover the folders. No process lives in
 // the namespace. It ends when its descriptors close, so a killed mqlab leaves no mount.
 type overlay struct {
-	layers          []string // the covered folders
-	dir             string   // has the upper and the work folders
+	layers          []string  // the covered folders
+	dir             string    // has the upper and the work folders
+	copied          time.Time // see folder.Mirror
 	root, namespace *os.File
 }
 
@@ -77,7 +79,7 @@ func (o *overlay) remount(ctx context.Context, parent string, from *overlay) err
 // mount returns why each folder that stays read-only could not be covered.
 func (o *overlay) mount(ctx context.Context, parent string, from *overlay) (failures map[string]string, err error) {
 	if o.dir, err = os.MkdirTemp(parent, ""); err == nil && from != nil {
-		err = folder.Mirror(ctx, filepath.Join(from.dir, "upper"), filepath.Join(o.dir, "upper"), nil)
+		o.copied, err = folder.Mirror(ctx, filepath.Join(from.dir, "upper"), filepath.Join(o.dir, "upper"), time.Time{}, nil)
 	}
 	var layers []layer
 	for _, dir := range o.layers {

@@ -19,26 +19,25 @@ import (
 	"github.com/mqlab/mqlab/internal/tempdir"
 )
 
-// tick bounds the time within which two writes may give a file the same modification time.
+// tick bounds how far the kernel's clock for files lags behind.
 const tick = 10 * time.Millisecond
 
-// Mirror makes a private folder equal to another. It keeps modes, owners, times and the marks of an overlay. An entry
-// for which linked is true becomes a symbolic link to the original; linked may be nil.
-func Mirror(ctx context.Context, from, to string, linked func(path string) bool) error {
-	began := time.Now()
-	if err := (mirror{linked}).entry(ctx, from, to); err != nil {
-		return fmt.Errorf("copy %s: %w", from, err)
+// Mirror makes a private folder equal to another, and returns the time at which it was. since is that time of the latest
+// copy between the two, or zero. Mirror keeps modes, owners, times and the marks of an overlay. An entry for which linked
+// is true becomes a symbolic link to the original; linked may be nil.
+func Mirror(ctx context.Context, from, to string, since time.Time, linked func(path string) bool) (time.Time, error) {
+	if err := (mirror{since, linked}).entry(ctx, from, to); err != nil {
+		return time.Time{}, fmt.Errorf("copy %s: %w", from, err)
 	}
-	time.Sleep(tick - time.Since(began)) // so that Same notices the next write
-	return nil
+	done := time.Now()
+	time.Sleep(tick) // so that the next write gets a later time
+	return done, nil
 }
 
-// Same reports whether a file that is no folder has stayed as Mirror has copied it.
-func Same(a, b fs.FileInfo) bool {
-	return a.Mode() == b.Mode() && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
+type mirror struct {
+	since  time.Time
+	linked func(string) bool
 }
-
-type mirror struct{ linked func(string) bool }
 
 func (m mirror) entry(ctx context.Context, from, to string) error {
 	info, err := os.Lstat(from)
@@ -51,7 +50,7 @@ func (m mirror) entry(ctx context.Context, from, to string) error {
 		if info.IsDir() && old.IsDir() {
 			return cmp.Or(m.entries(ctx, from, to), Adopt(to, info))
 		}
-		if Same(info, old) {
+		if sameStamp(info, old) && !touched(to, m.since) {
 			return nil
 		}
 		if err := tempdir.Remove(to); err != nil {

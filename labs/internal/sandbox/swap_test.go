@@ -1,0 +1,46 @@
+//go:build linux
+
+package sandbox
+
+import (
+	"testing"
+
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/files"
+)
+
+// A rename keeps a file's modification time. In these tests, the two files also have the same time and size.
+
+func TestSwappedFiles(t *testing.T) {
+	for _, mode := range []string{"overlay", "copy"} {
+		t.Run(mode, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			t.Setenv(files.EnvMode, mode)
+			shell(t, "echo 1 >a; echo 2 >b; echo 3 >c; touch -r a b c")
+			w := openWorld(t, configOf(labs.Test{}))
+			saved := w.save()
+			w.write("exec: mv a x; mv b a; mv x b; mv c x; mv x c")
+			w.expectChanges("a -1 +1", "b -1 +1")
+			must(t, w.Restore(t.Context(), saved))
+			w.expect("file: a", "1")
+			w.expectChanges()
+		})
+	}
+}
+
+func TestSwappedTables(t *testing.T) {
+	address := original(t, labs.ProbeMySQL)
+	execute(t.Context(), t, address, "CREATE TABLE a AS SELECT 1 AS id; CREATE TABLE b AS SELECT 2 AS id")
+	w := openWorld(t, configOf(labs.Test{Probe: address + ": SELECT id FROM a"}))
+	w.save() // writes the tables' files for the last time
+	dir, err := w.try(address + ": SELECT concat(@@datadir, database())")
+	must(t, err)
+	shell(t, "cd "+dir+"; touch -r a.ibd b.ibd")
+	saved := w.save()
+	for range 3 { // MySQL gives a table's creation time in seconds, and a swap may fall into the same second
+		w.execute(address, "RENAME TABLE a TO c, b TO a, c TO b")
+		w.expectChanges("a -1 +1", "b -1 +1")
+		must(t, w.Restore(t.Context(), saved))
+		w.expect(address+": SELECT id FROM a", "1")
+	}
+}
