@@ -144,3 +144,21 @@ func TestAConditionDoesNotCountAmongTheFaultsOfAFailure(t *testing.T) {
 		t.Errorf("the defect was found by %q", got)
 	}
 }
+
+func TestAConditionWithinAFailureIsExplainedBelowItsHazard(t *testing.T) {
+	t.Parallel()
+	run := func(f evidence.Finding) Run {
+		return Run{Report: &assert.Report{Finding: &f}, Story: &Story{Family: "event-lost"}}
+	}
+	d := Document{Runs: []Run{
+		run(evidence.Finding{Fault: "no database", Hazard: "errors", Outcome: evidence.Once, Reason: "it was set aside"}),
+		run(evidence.Finding{Fault: "no broker", Hazard: "errors", Outcome: evidence.Lost, Warning: true, Condition: "it is short", Reason: "no event"}),
+	}}
+	if got := d.Remarks(Hazard{ID: "errors"}); len(got) != 1 {
+		t.Errorf("the condition is a defect of its own, but the remarks are %q", got)
+	}
+	d.Runs = append(d.Runs, run(evidence.Finding{Fault: "a crash", Hazard: "crash", Outcome: evidence.Lost, Reason: "no event"}))
+	if got := d.Remarks(Hazard{ID: "errors"}); len(got) != 2 || got[0] != "no broker: condition: lost: no event" {
+		t.Errorf("the remarks are %q", got)
+	}
+}

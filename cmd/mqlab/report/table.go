@@ -163,12 +163,12 @@ func (d *Document) conclude(w io.Writer, lines []string, screen Width) error {
 // mostRemarks bounds the faults that are shown below a hazard.
 const mostRemarks = 5
 
-// Remarks describes the faults of a hazard that need attention, and belong to no defect. Those with the same result share a line.
+// Remarks describes the faults of a hazard that need attention, and that no defect explains. Those with the same result share a line.
 func (d *Document) Remarks(h Hazard) (lines []string) {
 	var found []*evidence.Finding
 	for _, r := range d.Runs {
 		f := r.Report.Finding
-		explained := f.Defective() || f.Outcome == evidence.NotTried && h.Status == StatusNotTried ||
+		explained := f.Fails() || d.showsCondition(r) || f.Outcome == evidence.NotTried && h.Status == StatusNotTried ||
 			f.Reason == history.Unrecovered || f.Reason == history.Filtered
 		if f.Hazard == h.ID && f.Reason != "" && !leftOut(f) && !explained && !repeatsEvent(f) {
 			found = append(found, f)
@@ -187,6 +187,13 @@ func (d *Document) Remarks(h Hazard) (lines []string) {
 		lines = append(lines, name+": "+d.brief(text))
 	}
 	return lines
+}
+
+// showsCondition reports whether a defect states the condition of a run. A defect that fails the test states none.
+func (d *Document) showsCondition(r Run) bool {
+	isOwn := func(f Defect) bool { return f.Finding == r.Report.Finding }
+	states := func(defect Defect) bool { return !defect.Fails() && slices.ContainsFunc(defect.faults(), isOwn) }
+	return r.Report.Finding.Defective() && slices.ContainsFunc(d.Defects(r.Test), states)
 }
 
 // brief drops the advice on more messages from a text, if a finding for the whole test gives that advice.
