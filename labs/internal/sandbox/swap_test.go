@@ -12,19 +12,27 @@ import (
 // A rename keeps a file's modification time. In these tests, the two files also have the same time and size.
 
 func TestSwappedFiles(t *testing.T) {
+	const setup = "mkdir a b; echo 1 >a/v; echo 2 >b/v; echo 3 >c; touch -r c a/v b/v"
 	for _, mode := range []string{"overlay", "copy"} {
-		t.Run(mode, func(t *testing.T) {
-			t.Chdir(t.TempDir())
-			t.Setenv(files.EnvMode, mode)
-			shell(t, "echo 1 >a; echo 2 >b; echo 3 >c; touch -r a b c")
-			w := openWorld(t, configOf(labs.Test{}))
-			saved := w.save()
-			w.write("exec: mv a x; mv b a; mv x b; mv c x; mv x c")
-			w.expectChanges("a -1 +1", "b -1 +1")
-			must(t, w.Restore(t.Context(), saved))
-			w.expect("file: a", "1")
-			w.expectChanges()
-		})
+		for name, swap := range map[string]string{"files": "mv a/v x; mv b/v a/v; mv x b/v", "folders": "mv a x; mv b a; mv x b"} {
+			t.Run(mode+"/"+name, func(t *testing.T) {
+				t.Chdir(t.TempDir())
+				t.Setenv(files.EnvMode, mode)
+				w := openWorld(t, configOf(labs.Test{Setup: setup}))
+				saved := w.save()
+				for range 2 { // after a Save, and after a Restore
+					w.write("exec: " + swap + "; mv c x; mv x c")
+					w.expectChanges("a/v -1 +1", "b/v -1 +1")
+					must(t, w.Restore(t.Context(), saved))
+					w.expect("file: a/v", "1")
+					w.expectChanges()
+				}
+				w.write("exec: " + swap)
+				must(t, w.Restore(t.Context(), w.save()))
+				must(t, w.Restore(t.Context(), saved))
+				w.expect("file: a/v", "1")
+			})
+		}
 	}
 }
 
@@ -43,4 +51,8 @@ func TestSwappedTables(t *testing.T) {
 		must(t, w.Restore(t.Context(), saved))
 		w.expect(address+": SELECT id FROM a", "1")
 	}
+	w.execute(address, "RENAME TABLE a TO c, b TO a, c TO b")
+	w.save()
+	must(t, w.Restore(t.Context(), saved))
+	w.expect(address+": SELECT id FROM a", "1")
 }

@@ -111,15 +111,15 @@ func (m *mysql) admit(ctx context.Context, a Account) error {
 func backquoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 // marks relies on InnoDB, which forgets the time of a table's latest change at each start, and sets it at each commit.
-// A table that is truncated, altered or renamed gets another file, or a change to its file.
+// Truncating, rebuilding or renaming a table changes the version of its file.
 func (m *mysql) marks(ctx context.Context, _ bool) (map[table]string, error) {
 	rows, err := query(ctx, m.probe(""), `SELECT table_schema, table_name, update_time, create_time FROM information_schema.tables
 		WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN `+mysqlOwn)
 	marks := map[table]string{}
 	for _, r := range rows {
-		changed, noFile := folder.ChangeTime(filepath.Join(m.data(), strings.ReplaceAll(filepath.Join(r[0], r[1]+".ibd"), "-", "@002d")))
-		mark := fmt.Sprint(changed.UnixNano(), r[3])
-		if r[2] != "" || noFile != nil {
+		file := folder.VersionOf(filepath.Join(m.data(), strings.ReplaceAll(filepath.Join(r[0], r[1]+".ibd"), "-", "@002d")))
+		mark := fmt.Sprint(file, r[3])
+		if r[2] != "" || file == (folder.Version{}) {
 			mark = unmarked
 		}
 		marks[table{r[0], r[1]}] = mark

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
@@ -27,9 +26,8 @@ func (f *Files) Changes(ctx context.Context, since *Files, d *store.Difference) 
 			}
 		})
 	}
-	equalAt := slices.MaxFunc([]time.Time{since.restored, f.restored}, time.Time.Compare)
 	for path := range suspects {
-		if folder.Differs(before.Link(path), after.Link(path), equalAt) {
+		if folder.Differs(before.Link(path), after.Link(path), f.pairs, since.pairs) {
 			changed[min(store.DataFile(before, path), store.DataFile(after, path))] = true // a database sorts before its journal
 		}
 	}

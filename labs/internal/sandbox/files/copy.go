@@ -12,7 +12,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -25,7 +24,7 @@ const largestCopy = 1 << 30
 
 func (f *Files) temporary() string { return filepath.Join(f.dir, "tmp") }
 
-func (f *Files) copyWorkingFolder(ctx context.Context) (time.Time, error) {
+func (f *Files) copyWorkingFolder(ctx context.Context) (folder.Pairs, error) {
 	var size int64
 	err := filepath.WalkDir(f.working, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() && f.linked(path) {
@@ -41,9 +40,9 @@ func (f *Files) copyWorkingFolder(ctx context.Context) (time.Time, error) {
 	})
 	dir := f.View().Dir
 	if err = cmp.Or(err, tempdir.Remove(f.temporary()), os.Mkdir(f.temporary(), 0o700), os.MkdirAll(dir, 0o700)); err != nil {
-		return time.Time{}, err
+		return nil, err
 	}
-	return folder.Mirror(ctx, f.working, dir, f.restored, f.linked)
+	return folder.Mirror(ctx, f.working, dir, f.pairs, f.linked)
 }
 
 // linked reports whether a path stays out of the copy: it is large and only read, or the user cannot read it.

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/tempdir"
@@ -19,9 +18,8 @@ import (
 // overlay is a mount namespace in which all mounts are read-only, and overlays cover the folders. No process lives in
 // the namespace. It ends when its descriptors close, so a killed mqlab leaves no mount.
 type overlay struct {
-	layers          []string  // the covered folders
-	dir             string    // has the upper and the work folders
-	copied          time.Time // see folder.Mirror
+	layers          []string // the covered folders
+	dir             string   // has the upper and the work folders
 	root, namespace *os.File
 }
 
@@ -34,7 +32,7 @@ func newOverlay(ctx context.Context, parent, working string) (*overlay, error) {
 		return nil, err
 	}
 	o := &overlay{layers: layers}
-	failures, err := o.mount(ctx, parent, nil)
+	_, failures, err := o.mount(ctx, parent, nil)
 	o.layers = slices.DeleteFunc(layers, func(dir string) bool { return failures[dir] != "" })
 	for _, needed := range []string{working, confine.View{Dir: working}.Resolve(os.TempDir())} {
 		why := "it contains a mount point"
@@ -65,21 +63,21 @@ func (o *overlay) layer(lower string) layer {
 
 // remount starts anew with the writes of another overlay, which may be nil. The kernel forbids changes to the upper
 // folder of a mounted overlay.
-func (o *overlay) remount(ctx context.Context, parent string, from *overlay) error {
+func (o *overlay) remount(ctx context.Context, parent string, from *overlay) (folder.Pairs, error) {
 	old := o.dir
-	failures, err := o.mount(ctx, parent, from)
+	pairs, failures, err := o.mount(ctx, parent, from)
 	for dir, failure := range failures {
 		if _, gone := os.Stat(dir); gone == nil {
 			err = fmt.Errorf("cover %s: %s", dir, failure)
 		}
 	}
-	return errors.Join(err, tempdir.Remove(old))
+	return pairs, errors.Join(err, tempdir.Remove(old))
 }
 
-// mount returns why each folder that stays read-only could not be covered.
-func (o *overlay) mount(ctx context.Context, parent string, from *overlay) (failures map[string]string, err error) {
+// mount returns the files that it has copied, and why each folder that stays read-only could not be covered.
+func (o *overlay) mount(ctx context.Context, parent string, from *overlay) (pairs folder.Pairs, failures map[string]string, err error) {
 	if o.dir, err = os.MkdirTemp(parent, ""); err == nil && from != nil {
-		o.copied, err = folder.Mirror(ctx, filepath.Join(from.dir, "upper"), filepath.Join(o.dir, "upper"), time.Time{}, nil)
+		pairs, err = folder.Mirror(ctx, filepath.Join(from.dir, "upper"), filepath.Join(o.dir, "upper"), nil, nil)
 	}
 	var layers []layer
 	for _, dir := range o.layers {
@@ -93,9 +91,10 @@ func (o *overlay) mount(ctx context.Context, parent string, from *overlay) (fail
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("prepare the overlay: %w", err)
+		return nil, nil, fmt.Errorf("prepare the overlay: %w", err)
 	}
-	return o.enter(ctx, layers)
+	failures, err = o.enter(ctx, layers)
+	return pairs, failures, err
 }
 
 func (o *overlay) close() { _, _ = o.root.Close(), o.namespace.Close() } // either may be nil

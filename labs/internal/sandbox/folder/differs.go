@@ -6,14 +6,13 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"time"
-
-	"golang.org/x/sys/unix"
+	"slices"
 )
 
-// Differs reports whether a path has changed since the time when it was equal to its original. Either may be missing.
-// It does not look into folders.
-func Differs(original, path string, since time.Time) bool {
+// Differs reports whether a path differs from its original. Either may be missing. It does not look into folders, and
+// does not read the files of a known pair.
+func Differs(original, path string, known ...Pairs) bool {
+	isKnown := func(p Pairs) bool { return p.has(VersionOf(original), VersionOf(path)) }
 	a, _ := os.Lstat(original) // nil for a missing file
 	b, _ := os.Lstat(path)
 	switch {
@@ -21,9 +20,9 @@ func Differs(original, path string, since time.Time) bool {
 		return a != b
 	case a.IsDir():
 		return !b.IsDir()
-	case !sameStamp(a, b):
+	case a.Mode() != b.Mode(), a.Size() != b.Size(), !a.ModTime().Equal(b.ModTime()):
 		return true
-	case !touched(path, since):
+	case slices.ContainsFunc(known, isKnown):
 		return false
 	case a.Mode().Type() == fs.ModeSymlink:
 		before, _ := os.Readlink(original)
@@ -31,23 +30,6 @@ func Differs(original, path string, since time.Time) bool {
 		return err != nil || before != after
 	}
 	return a.Mode().IsRegular() && !sameBytes(original, path)
-}
-
-// sameStamp alone proves nothing, because a rename may bring another file with the same size and time.
-func sameStamp(a, b fs.FileInfo) bool {
-	return a.Mode() == b.Mode() && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
-}
-
-// ChangeTime returns a file's ctime. Unlike the modification time, it also moves with a rename, and no program can set it.
-func ChangeTime(path string) (time.Time, error) {
-	var stat unix.Stat_t
-	err := unix.Lstat(path, &stat)
-	return time.Unix(stat.Ctim.Unix()), err
-}
-
-func touched(path string, since time.Time) bool {
-	changed, err := ChangeTime(path)
-	return err != nil || changed.After(since)
 }
 
 // sameBytes compares two files of the same size. It is false after an error.

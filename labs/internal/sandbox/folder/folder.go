@@ -19,24 +19,24 @@ import (
 	"github.com/mqlab/mqlab/internal/tempdir"
 )
 
-// tick bounds how far the kernel's clock for files lags behind.
+// tick bounds the time within which two changes may give a file the same ctime.
 const tick = 10 * time.Millisecond
 
-// Mirror makes a private folder equal to another, and returns the time at which it was. since is that time of the latest
-// copy between the two, or zero. Mirror keeps modes, owners, times and the marks of an overlay. An entry for which linked
-// is true becomes a symbolic link to the original; linked may be nil.
-func Mirror(ctx context.Context, from, to string, since time.Time, linked func(path string) bool) (time.Time, error) {
-	if err := (mirror{since, linked}).entry(ctx, from, to); err != nil {
-		return time.Time{}, fmt.Errorf("copy %s: %w", from, err)
+// Mirror makes a private folder equal to another, and returns their pairs of files. It does not copy the known pairs
+// again. It keeps modes, owners, times and the marks of an overlay. An entry for which linked is true becomes a symbolic
+// link to the original. known and linked may be nil.
+func Mirror(ctx context.Context, from, to string, known Pairs, linked func(path string) bool) (Pairs, error) {
+	m := mirror{known: known, made: Pairs{}, linked: linked}
+	if err := m.entry(ctx, from, to); err != nil {
+		return nil, fmt.Errorf("copy %s: %w", from, err)
 	}
-	done := time.Now()
-	time.Sleep(tick) // so that the next write gets a later time
-	return done, nil
+	time.Sleep(tick) // so that the next change gives a file another version
+	return m.made, nil
 }
 
 type mirror struct {
-	since  time.Time
-	linked func(string) bool
+	known, made Pairs
+	linked      func(string) bool
 }
 
 func (m mirror) entry(ctx context.Context, from, to string) error {
@@ -46,18 +46,22 @@ func (m mirror) entry(ctx context.Context, from, to string) error {
 	} else if err = cmp.Or(err, ctx.Err()); err != nil {
 		return err
 	}
+	original := VersionOf(from)
 	if old, err := os.Lstat(to); err == nil {
 		if info.IsDir() && old.IsDir() {
 			return cmp.Or(m.entries(ctx, from, to), Adopt(to, info))
 		}
-		if sameStamp(info, old) && !touched(to, m.since) {
+		if copied := VersionOf(to); m.known.has(original, copied) {
+			m.made.add(original, copied)
 			return nil
 		}
 		if err := tempdir.Remove(to); err != nil {
 			return err
 		}
 	}
-	return m.create(ctx, from, to, info)
+	err = m.create(ctx, from, to, info)
+	m.made.add(original, VersionOf(to))
+	return err
 }
 
 func (m mirror) create(ctx context.Context, from, to string, info fs.FileInfo) (err error) {

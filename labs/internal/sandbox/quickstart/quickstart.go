@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/tempdir"
@@ -123,7 +122,7 @@ func (c *Caches) moveOut(ctx context.Context, from confine.View, name string) (f
 	}
 	// The sandbox must not see the copy before its own file is gone, or the removal would hide the copy too.
 	moved := outside + ".moved"
-	_, err := folder.Mirror(ctx, inside, moved, time.Time{}, nil)
+	_, err := folder.Mirror(ctx, inside, moved, nil, nil)
 	if err == nil {
 		err = os.RemoveAll(inside)
 	}
