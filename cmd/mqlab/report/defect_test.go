@@ -148,9 +148,9 @@ func TestAConditionDoesNotCountAmongTheFaultsOfAFailure(t *testing.T) {
 func TestAConditionWithinAFailureIsExplainedBelowItsHazard(t *testing.T) {
 	t.Parallel()
 	run := func(f evidence.Finding) Run {
-		return Run{Report: &assert.Report{Finding: &f}, Story: &Story{Family: "event-lost"}}
+		return Run{Report: &assert.Report{Finding: &f}, Story: &Story{Title: "an event is lost", Family: "event-lost"}}
 	}
-	d := Document{Runs: []Run{
+	d := Document{Test: new(Test), Runs: []Run{
 		run(evidence.Finding{Fault: "no database", Hazard: "errors", Outcome: evidence.Once, Reason: "it was set aside"}),
 		run(evidence.Finding{Fault: "no broker", Hazard: "errors", Outcome: evidence.Lost, Warning: true, Condition: "it is short", Reason: "no event"}),
 	}}
@@ -158,7 +158,7 @@ func TestAConditionWithinAFailureIsExplainedBelowItsHazard(t *testing.T) {
 		t.Errorf("the condition is a defect of its own, but the remarks are %q", got)
 	}
 	d.Runs = append(d.Runs, run(evidence.Finding{Fault: "a crash", Hazard: "crash", Outcome: evidence.Lost, Reason: "no event"}))
-	if got := d.Remarks(Hazard{ID: "errors"}); len(got) != 2 || got[0] != "no broker: condition: lost: no event" {
+	if got := d.Remarks(Hazard{ID: "errors"}); len(got) != 2 || got[0] != `no broker: shows the defect "an event is lost"` {
 		t.Errorf("the remarks are %q", got)
 	}
 }

@@ -168,32 +168,41 @@ func (d *Document) Remarks(h Hazard) (lines []string) {
 	var found []*evidence.Finding
 	for _, r := range d.Runs {
 		f := r.Report.Finding
-		explained := f.Fails() || d.showsCondition(r) || f.Outcome == evidence.NotTried && h.Status == StatusNotTried ||
+		explained := f.Defective() || f.Outcome == evidence.NotTried && h.Status == StatusNotTried ||
 			f.Reason == history.Unrecovered || f.Reason == history.Filtered
 		if f.Hazard == h.ID && f.Reason != "" && !leftOut(f) && !explained && !repeatsEvent(f) {
 			found = append(found, f)
 		}
 	}
 	slices.SortStableFunc(found, func(a, b *evidence.Finding) int { return assert.Gravity(b) - assert.Gravity(a) })
-	for len(found) > 0 {
-		if len(lines) == mostRemarks {
+	for lines = d.absorbed(h); len(found) > 0; {
+		if len(lines) >= mostRemarks {
 			return append(lines, fmt.Sprintf("and %d more; --verbose shows every fault", len(found)))
 		}
 		name, text, before := found[0].Described(), found[0].Brief(), len(found)
 		found = slices.DeleteFunc(found, func(f *evidence.Finding) bool { return f.Brief() == text })
-		if others := before - len(found) - 1; others > 0 {
-			name += fmt.Sprintf(", and %d more", others)
-		}
-		lines = append(lines, name+": "+d.brief(text))
+		lines = append(lines, andMore(name, before-len(found)-1)+": "+d.brief(text))
 	}
 	return lines
 }
 
-// showsCondition reports whether a defect states the condition of a run. A defect that fails the test states none.
-func (d *Document) showsCondition(r Run) bool {
-	isOwn := func(f Defect) bool { return f.Finding == r.Report.Finding }
-	states := func(defect Defect) bool { return !defect.Fails() && slices.ContainsFunc(defect.faults(), isOwn) }
-	return r.Report.Finding.Defective() && slices.ContainsFunc(d.Defects(r.Test), states)
+// absorbed describes the faults of a hazard that are conditions, but belong to a defect that fails the test. That defect
+// does not mention them.
+func (d *Document) absorbed(h Hazard) (lines []string) {
+	for _, defect := range d.Defects(d.Test.Name) {
+		conditions := slices.DeleteFunc(defect.Others, func(f Defect) bool { return f.Fails() || f.Hazard != h.ID })
+		if defect.Fails() && len(conditions) > 0 {
+			lines = append(lines, fmt.Sprintf(`%s: shows the defect "%s"`, andMore(conditions[0].Described(), len(conditions)-1), defect.Title))
+		}
+	}
+	return lines
+}
+
+func andMore(name string, others int) string {
+	if others == 0 {
+		return name
+	}
+	return fmt.Sprintf("%s, and %d more", name, others)
 }
 
 // brief drops the advice on more messages from a text, if a finding for the whole test gives that advice.
