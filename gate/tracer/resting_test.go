@@ -26,10 +26,10 @@ signal.pause()`))
 }
 
 func TestASkipLeavesADormantThreadAsleep(t *testing.T) {
-	o := python(`import ctypes, threading, time
+	o := python(`import ctypes, os, threading, time
 def sleep(name):
     ctypes.CDLL(None).prctl(15, name.encode())  # PR_SET_NAME
-    print("started", flush=True)
+    os.write(1, b"started\n")  # print writes the line's end separately, so two threads could mix their lines
     time.sleep(3600 if name == "housekeeper" else 7200)
     print(name, flush=True)
 threading.Thread(target=sleep, args=["housekeeper"]).start()

@@ -56,6 +56,17 @@ func execute(ctx context.Context, t testing.TB, address string, statements ...st
 			must(t, db.RunCommand(ctx, command).Err())
 		}
 		must(t, db.Client().Disconnect(ctx))
+	case labs.ProbePostgres, labs.ProbeMySQL: // a statement for a large table may outlast the timeout of a seed
+		open := connect.Postgres
+		if u.Kind == labs.ProbeMySQL {
+			open = connect.MySQL
+		}
+		for _, text := range statements {
+			db, err := open(ctx, p, false)
+			must(t, err)
+			_, err = db.ExecContext(ctx, text)
+			must(t, errors.Join(err, db.Close()))
+		}
 	default:
 		for _, text := range statements {
 			must(t, probe.Write(ctx, address+": "+text))
