@@ -153,15 +153,18 @@ func TestARunBeginsAgainAfterAFailedStart(t *testing.T) {
 	}
 }
 
+// The second fault must be the first run to get a broken broker. So the test has too few faults for a chain, and no crashes,
+// whose search for rare work would run beside the faults.
 func TestAFailedStartIsBlamedOnItsOwnExperiment(t *testing.T) {
-	const first, second = "before COMMIT", "before the ack"
+	const first, second, third = "connection cut", "connection cut after the ack", "connection cut during the work"
 	var broken atomic.Bool
-	test := newExperiments(t, "books-once", bookkeeper{})
-	test.Setup.Choice.Only, test.Setup.Choice.Parallel = []string{first, second, "connection cut"}, 1
+	test := newExperiments(t, "books-once", bookkeeper{only: first})
+	choice := &test.Setup.Choice
+	choice.Skip, choice.Parallel = append(choice.Skip, fault.Crash), 1
 	test.Progress = func(p Progress) { broken.CompareAndSwap(false, p.Name == second) }
 	test.NewBroker = hangingUpWhen(broken.Load)
 	want := map[string]evidence.Outcome{
-		"baseline run": evidence.Once, first: evidence.Once, second: evidence.Inconclusive, "connection cut": evidence.NotTried,
+		"baseline run": evidence.Once, first: evidence.Once, second: evidence.Inconclusive, third: evidence.NotTried,
 	}
 	for _, f := range expect(t, test, assert.Inconclusive).findings {
 		if f.Outcome == want[f.Fault] {

@@ -37,9 +37,9 @@ func Findings(h *history.History) []evidence.Finding {
 	switch c, v := h.Course, views[0]; {
 	case c.Interrupted:
 		interrupt(h, findings)
-		untried = append(untried, requiredGap(topicEndedEarly, "the remaining faults", WhyInterrupted(&c)))
+		untried = append(untried, remainingFaults(WhyInterrupted(&c)))
 	case c.Obstacle != "":
-		giveUp(v, findings)
+		untried = giveUp(v, findings)
 	case c.Stage == history.Baseline:
 		doubtBaseline(views, &findings[0])
 		if h.Setup.Choice.DryByFile && findings[0].Outcome == evidence.Once {

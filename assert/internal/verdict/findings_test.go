@@ -108,6 +108,17 @@ func TestObstacleNeverPasses(t *testing.T) {
 	}
 }
 
+func TestAFaultThatNeverRanIsNotBlamedForAnObstacle(t *testing.T) {
+	h := loadHistory(t, "obstacle-after-untried-fault")
+	findings := Findings(h)
+	if f := findings[1]; f.Outcome != evidence.NotTried || f.Reason != h.Trials[1].NotTried {
+		t.Errorf("the fault has the finding %+v", f)
+	}
+	if f := findings[len(findings)-1]; f.Hazard != "" || f.Reason != h.Course.Obstacle {
+		t.Errorf("the last finding is %+v", f)
+	}
+}
+
 // A history comes from another person, so no content may crash the judge.
 func FuzzFindings(f *testing.F) {
 	seeds := []string{"second-probe", "uncommitted", "circles", "obstacle-after-loss", "baseline-empty-probe",

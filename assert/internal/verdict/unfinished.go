@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
@@ -9,14 +10,22 @@ import (
 
 // This file corrects the findings of a test that has ended early.
 
-// giveUp corrects the findings of a test that an obstacle has ended.
-func giveUp(v *view, findings []finding) {
+// giveUp corrects the findings of a test that an obstacle has ended. A run between the faults may have met the obstacle.
+// No fault is to blame then, so the result is a finding for the faults that remain.
+func giveUp(v *view, findings []finding) (untried []evidence.Finding) {
 	for i, f := range findings {
 		findings[i] = v.afterObstacle(i, f)
 	}
-	if last := len(findings) - 1; Verdict(published(findings)) == Held { // no fault has met the obstacle, so no finding names it
-		findings[last] = undecided(findings[last], v.Course.Obstacle)
+	namesObstacle := func(f finding) bool { return f.Outcome == evidence.Inconclusive && f.Reason == v.Course.Obstacle }
+	if slices.ContainsFunc(findings, namesObstacle) {
+		return nil
 	}
+	return []evidence.Finding{remainingFaults(v.Course.Obstacle)}
+}
+
+// remainingFaults returns the finding that keeps a test from passing if it has ended early.
+func remainingFaults(why string) evidence.Finding {
+	return requiredGap(topicEndedEarly, "the remaining faults", why)
 }
 
 // afterObstacle returns what remains of a trial's finding. Without a last look only a duplicate and a stuck program are
