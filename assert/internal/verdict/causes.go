@@ -467,6 +467,7 @@ var (
 		advice:  "change the total in the same transaction as the rest of the work",
 		remedy:  closeGap,
 	}
+	totalGivenUp     = totalMissed.with("%s", errorSwallowed.advice)
 	totalOverwritten = overwritten.saying("%s")
 	partMissing      = effectMissed.with("%s", "make all changes for a message in one transaction, or finish the rest when it comes again").fitted(closeGap)
 	leftOver         = &cause{

@@ -128,7 +128,7 @@ func (o *observer) differences(trial int, done []*history.Message) {
 	}
 	for _, d := range t.Totals {
 		if !d.Tied {
-			add(whyOff(t, d), when, d)
+			add(o.whyOff(trial, d), when, d)
 		}
 	}
 }

@@ -99,12 +99,13 @@ func whyEventDiffers(d history.Difference) *cause {
 }
 
 // judgeShared reports the totals that count, and the invariants that a trial has broken.
-func (v *view) judgeShared(f *finding, t *history.Trial) {
+func (v *view) judgeShared(f *finding, i int) {
+	t := &v.Trials[i]
 	unnamed := *v // no probe shows these failures
 	unnamed.name, v = "", &unnamed
 	for _, d := range t.Totals {
 		if d.Tied || v.Setup.ComparesState() {
-			v.report(f, t, whyOff(t, d).stating(d))
+			v.report(f, t, v.whyOff(i, d).stating(d))
 		}
 	}
 	if t.Blank != "" {
@@ -115,14 +116,20 @@ func (v *view) judgeShared(f *finding, t *history.Trial) {
 	}
 }
 
-func whyOff(t *history.Trial, d history.Difference) *cause {
-	switch {
+func (v *view) whyOff(i int, d history.Difference) *cause {
+	switch t := &v.Trials[i]; {
 	case d.Event() != "", d.Whole && !t.Overlapped:
 		return whyDifferent(d)
 	case d.Surplus:
 		return totalRepeated
 	case t.Overlapped, t.Kind == "":
 		return totalOverwritten
+	case slices.ContainsFunc(v.own[i], isAckedAfterError):
+		return totalGivenUp
 	}
 	return totalMissed
+}
+
+func isAckedAfterError(m *history.Message) bool {
+	return m.Work.Erred && m.Ending == history.Acked && !m.Redelivered
 }

@@ -37,7 +37,7 @@ func (v *view) finding(i int) finding {
 		}
 		f.Messages = append(f.Messages, handled)
 	}
-	v.judgeShared(&f, t)
+	v.judgeShared(&f, i)
 	if v.compared {
 		v.judgeExperiment(&f, i)
 	}
