@@ -281,6 +281,44 @@ func TestALaterMessageHidesNoDamage(t *testing.T) {
 	})
 }
 
+// counting returns a handler that stores each order, and then replaces their count. Only that write may be given up.
+func counting(givesUp bool) func(*runtest.Process, string) {
+	return func(p *runtest.Process, id string) {
+		for !p.Has("done", id) && p.Sleep(time.Millisecond) {
+			p.Insert("done", id)
+		}
+		count := fmt.Sprint(len(p.World.Rows("done")))
+		p.Replace("count", count)
+		for !givesUp && !p.Has("count", count) && p.Sleep(time.Millisecond) {
+			p.Replace("count", count)
+		}
+		p.Ack()
+	}
+}
+
+func TestTheMessageAfterAnErrorHidesNoDamage(t *testing.T) {
+	const failedCount = "error at write count: #"
+	for name, c := range map[string]struct {
+		givesUp bool
+		only    []string
+		want    evidence.Outcome
+	}{
+		"gives up":            {true, []string{failedCount}, evidence.Lost},
+		"gives up in a chain": {true, nil, evidence.Lost},
+		"tries again":         {false, nil, evidence.Once},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withProgram(t, counting(c.givesUp), func(t *testing.T, f *fakeTest) {
+				choice := &f.Setup.Choice
+				choice.Only, choice.Skip = c.only, slices.DeleteFunc(choice.Skip, func(h fault.Hazard) bool { return h == fault.Errors })
+				if got := outcomes(f.history(t))[failedCount]; got != c.want {
+					t.Errorf("the outcome is %q", got)
+				}
+			})
+		})
+	}
+}
+
 func TestDamageThatATimerRepairsIsNoDefect(t *testing.T) {
 	withProgram(t, sumUp, func(t *testing.T, f *fakeTest) {
 		f.Program.Start = func(p *runtest.Process) {

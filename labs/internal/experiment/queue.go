@@ -53,8 +53,7 @@ func (e *entry) hazard() fault.Hazard { return e.fault.Halt.Kind().Hazard }
 // leave takes the first run of the fault. Only its first call counts.
 func (e *entry) leave(first run.Recording) {
 	e.left.Do(func() {
-		e.first = first
-		e.first.Looks, e.first.Early = nil, nil // they hold the content of the stores
+		e.first = first.WithoutLooks()
 		close(e.ran)
 	})
 }
@@ -77,8 +76,8 @@ func (e *entry) finish(t *trial) {
 // trial is a finished fault.
 type trial struct {
 	judge.Finding
-	got           run.Recording // zero if the fault was not tried
-	mayHideDamage bool          // see judge.Judge.MayHideDamage
+	got      run.Recording // zero if the fault was not tried
+	rechecks []run.Script  // see judge.Judge.Rechecks
 }
 
 func notTried(f plan.Fault, why string) *trial { return &trial{Finding: judge.NotTried(f, why)} }

@@ -27,7 +27,7 @@ func (r *runner) firstTry(ctx context.Context, l link) (*trial, error) {
 		return &trial{Finding: *l.cleared, got: e.first}, nil
 	case l.first:
 		followed, err := r.evaluate(ctx, e, r.test.scriptOf(e, l.pace), l.got, l.err)
-		return r.orWithoutFollowUp(ctx, e, e.pace, followed, err)
+		return r.recheck(ctx, e, e.pace, followed, err)
 	}
 	return r.try(ctx, l.entry, l.entry.pace)
 }
@@ -35,22 +35,27 @@ func (r *runner) firstTry(ctx context.Context, l link) (*trial, error) {
 // try runs an experiment, and judges it.
 func (r *runner) try(ctx context.Context, e *entry, pace wait.Pace) (*trial, error) {
 	followed, err := r.play(ctx, e, r.test.scriptOf(e, pace))
-	return r.orWithoutFollowUp(ctx, e, pace, followed, err)
+	return r.recheck(ctx, e, pace, followed, err)
 }
 
-// orWithoutFollowUp takes an experiment. If its follow-up message may have repaired some damage, a second run leaves that
-// message out, and the worse result counts.
-func (r *runner) orWithoutFollowUp(ctx context.Context, e *entry, pace wait.Pace, followed *trial, err error) (*trial, error) {
-	if err != nil || !followed.mayHideDamage {
+// recheck takes an experiment. If a later message may have repaired some damage, another run leaves that message out, and
+// the worst result counts.
+func (r *runner) recheck(ctx context.Context, e *entry, pace wait.Pace, followed *trial, err error) (*trial, error) {
+	if err != nil {
 		return followed, err
 	}
-	script := r.test.scriptOf(e, pace)
-	script.NoFollowUp = true
-	alone, err := r.play(ctx, e, script)
-	if err != nil || isWorse(alone.Finding, followed.Finding) {
-		return alone, err
+	worst := followed
+	for _, script := range followed.rechecks {
+		script.Pace = pace
+		alone, err := r.play(ctx, e, script)
+		if err != nil {
+			return alone, err
+		}
+		if isWorse(alone.Finding, worst.Finding) {
+			worst = alone
+		}
 	}
-	return followed, nil
+	return worst, nil
 }
 
 // isWorse reports whether a finding says more against the program than another.
@@ -101,13 +106,13 @@ func (r *runner) evaluate(ctx context.Context, e *entry, script run.Script, got 
 		done.Finding, err = r.judge(ctx, e, got)
 	}
 	if err == nil && !done.Result.Fails() {
-		done.mayHideDamage, err = t.judge.MayHideDamage(got, t.reference(ctx))
+		done.rechecks, err = t.judge.Rechecks(script, got, t.reference(ctx))
 	}
 	if errors.As(err, new(run.UnsteadyError)) || errors.Is(err, sandbox.ErrOutdated) {
 		done.Finding, err = judge.NotTried(e.fault, "there is no reference: "+err.Error()), nil
 	}
 	if t.Archive == nil {
-		done.got.Looks, done.got.Early = nil, nil // they hold the content of the stores
+		done.got = done.got.WithoutLooks()
 	}
 	return done, err
 }

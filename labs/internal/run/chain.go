@@ -58,7 +58,7 @@ func (r *running) soFar() Recording {
 func (r *running) extend(ctx context.Context, f *plan.Fault, pace wait.Pace) error {
 	rec, e := &r.recording, Episode{Messages: []Message{{Number: fmt.Sprint(r.next)}}, Fault: f}
 	rec.Script.Episodes, rec.Script.Pace = append(slices.Clip(rec.Script.Episodes), e), pace
-	rec.Early, rec.Class, rec.Searched = nil, "", Searched{}
+	rec.Early, rec.Interim, rec.Class, rec.Searched = nil, nil, "", Searched{}
 	r.Waiter.MayGiveUp = true // a fault that seems stuck gets its own experiment, which waits in full
 	r.adoptPace()
 	if r.hasMetLastingTrouble() { // even an instance that has started meanwhile has then had errors

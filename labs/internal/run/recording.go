@@ -23,6 +23,7 @@ type Recording struct {
 
 	Looks     []Look             // one for each episode, until the program is stuck or a fault is not tried
 	Early     *EarlyLook         `json:",omitempty"` // nil if no message has followed up on the last fault
+	Interim   *Look              `json:",omitempty"` // between the last fault, if it is an error, and its further message
 	Path      []*compare.Changes // see Script.Watched
 	Steps     []compare.Step     `json:",omitempty"` // of the watched messages
 	Variation compare.Variation
@@ -74,12 +75,18 @@ func (r Recording) End() *Look {
 // Changes returns the changes of End, which must not be nil.
 func (r Recording) Changes() *compare.Changes { return &r.End().Changes }
 
-// BeforeFollowUp returns the recording as if the run had ended with its early look, which it must have.
-func (r Recording) BeforeFollowUp() Recording {
-	sent := len(r.Early.Numbers)
+// EndingAt returns the recording as if the run had ended with Early or Interim.
+func (r Recording) EndingAt(look Look) Recording {
+	sent := len(look.Numbers)
 	r.History, r.Sent = new(*r.History), r.Sent[:sent]
 	r.History.Messages = r.History.Messages[:sent]
-	r.Looks = append(slices.Clone(r.Looks[:len(r.Script.Episodes)-1]), r.Early.Look)
+	r.Looks = append(slices.Clone(r.Looks[:len(r.Script.Episodes)-1]), look)
+	return r
+}
+
+// WithoutLooks frees the content of the stores.
+func (r Recording) WithoutLooks() Recording {
+	r.Looks, r.Early, r.Interim = nil, nil, nil
 	return r
 }
 

@@ -78,13 +78,24 @@ func (r *running) Inspect(ctx context.Context, m moment.Moment) {
 		}
 	})
 	if !look {
+		r.lookInInterim(ctx, m)
 		return
 	}
-	defer r.Loop.Hold()()
-	ctx, cancel := context.WithTimeout(ctx, timing.LongWait) // the program may have locked a table
-	defer cancel()
+	ctx, release := r.holdForLook(ctx)
+	defer release()
 	if found, err := r.lookOnTheWay(ctx); err == nil {
 		w.with(func() { w.looks = append(w.looks, found) })
+	}
+}
+
+// holdForLook keeps time from skipping while a change waits for a look. It limits that look, because the program may have
+// locked a table.
+func (r *running) holdForLook(ctx context.Context) (_ context.Context, release func()) {
+	resume := r.Loop.Hold()
+	ctx, cancel := context.WithTimeout(ctx, timing.LongWait)
+	return ctx, func() {
+		cancel()
+		resume()
 	}
 }
 

@@ -82,9 +82,12 @@ func (j *Judge) Clear(chain []run.Recording, prefixes Prefixes) (_ *Finding, equ
 	}
 	if early := got.Early; early != nil {
 		wantEarly, hasEarly := compare.Stretch{From: want.From, To: prefixes[len(early.Numbers)-1]}, compare.Stretch{From: has.From, To: &early.Changes}
-		if early.BreaksInvariant || !j.usual.EqualAfter(wantEarly, hasEarly) { // see MayHideDamage
+		if early.BreaksInvariant || !j.usual.EqualAfter(wantEarly, hasEarly) { // see Rechecks
 			return nil, true
 		}
+	}
+	if look := got.Interim; look != nil && j.overwritten.HasAny(j.usual.Compare(prefixes[len(look.Numbers)-1], &look.Changes, nil)) {
+		return nil, true
 	}
 	f, err := j.Judge(got, j.onlyReference(got, want.To))
 	if err != nil || !f.isHarmless() || !wentAsPlanned(got) {

@@ -65,11 +65,12 @@ type Judge struct {
 	// Findings names the outcome and the cause of each trial; see assert.Findings.
 	Findings func(*history.History) []evidence.Finding
 
-	usual      compare.Usual
-	counters   []compare.Counter // that supply IDs
-	needsTicks bool
-	history    *history.History // has all that the trials share
-	baseline   Finding
+	usual       compare.Usual
+	counters    []compare.Counter // that supply IDs
+	overwritten compare.Overwritten
+	needsTicks  bool
+	history     *history.History // has all that the trials share
+	baseline    Finding
 }
 
 // Finding is a judged experiment.
@@ -112,18 +113,6 @@ func (j *Judge) Differs(got run.Recording, reference Reference) (bool, error) {
 	}
 	c, err := e.closestOfAll(wait.Long, false)
 	return len(c.differences) > 0, err
-}
-
-// MayHideDamage reports whether anything was amiss before the follow-up message of an experiment. That may only be work
-// that is still to come, so it takes a run without that message to tell.
-func (j *Judge) MayHideDamage(got run.Recording, reference Reference) (bool, error) {
-	if got.Early == nil || got.End() == nil {
-		return false, nil
-	}
-	if got.Early.BreaksInvariant {
-		return true, nil
-	}
-	return j.Differs(got.BeforeFollowUp(), reference)
 }
 
 // Sporadic returns a failure that has not come again when its fault was repeated.

@@ -177,7 +177,7 @@ func (j *Judge) learnNoise(runs *faultless) {
 		u.Seeded = runs.seeded.Changes()
 		u.Noise = u.LearnSeeds(u.Seeded, runs.seededVaried.Changes(), runs.seededVaried.Variation)
 	}
-	j.usual = u
+	j.usual, j.overwritten = u, u.Overwritten()
 	j.needsTicks = runs.quick.End() != nil && len(u.Compare(u.End, runs.quick.Changes(), nil)) > 0
 }
 

@@ -23,6 +23,7 @@ type Process struct {
 	InHand         *wire.Delivery
 	IgnoresSignals bool
 	Computes       atomic.Bool
+	fails          atomic.Bool
 }
 
 func (p *Process) run() {
@@ -71,7 +72,8 @@ func (p *Process) write(table, row string, replaces bool) {
 	if p.Ctx.Err() == nil {
 		p.Options.Change(moment.Moment{Verb: "write", Target: table, Text: row, Thread: 1}, []byte(row))
 	}
-	if p.Ctx.Err() == nil {
+	failed := p.fails.Swap(false)
+	if p.Ctx.Err() == nil && !failed {
 		p.World.add(table, row, replaces)
 	}
 }
@@ -101,6 +103,9 @@ func (p *Process) Signal(syscall.Signal, bool) {
 		p.Kill()
 	}
 }
+
+// Fail implements launch.Process. The write has no effect, and the program does not notice.
+func (p *Process) Fail(int) { p.fails.Store(true) }
 
 // Kill implements launch.Process.
 func (p *Process) Kill() { p.kill() }

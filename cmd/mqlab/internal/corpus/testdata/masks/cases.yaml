@@ -32,6 +32,18 @@ cases:
     why: A crash leaves the summary stale, but a timer computes it anew every two minutes.
     truth: {verdict: SAFE}
     run: BUG=repaired-by-a-timer orders -- python summary.py
+  stale-sales:
+    why: An error in the refresh is swallowed. The message that mqlab sends after an error would hide that.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: total-missed, line: 'day_total.py:19'}
+    run: BUG=1 orders -- python day_total.py
+  stale-sales-on-kafka:
+    why: The same, but a timer commits both messages at once.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: total-missed, line: 'day_total.py:19'}
+    run: BUG=1 kafka --sandbox --topic orders --group shop --message 'order-{n}' --fail-fast -- python day_total.py kafka
+  stale-sales-fixed:
+    why: An error ends the program, and the redelivery computes the sum.
+    truth: {verdict: SAFE}
+    run: orders -- python day_total.py
   revoke-session:
     why: After a crash, the redelivery finds the user locked, and leaves the session alive.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'lockout.py:13'}

@@ -1,0 +1,82 @@
+package run
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/internal/units"
+	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/run/read"
+)
+
+// An error is followed at once by a further message, whose ack may cover the failed one. That message can also overwrite
+// a wrong value. The program need not rest between the two, so the run looks at the stores while it holds a write.
+
+// interimLook is such a look.
+type interimLook struct {
+	trial      *ledger.Trial
+	look       Look
+	deliveries int // of the failed message, before the look
+}
+
+// interim holds the latest one. The tracer's goroutines hold the lock during the look, so that no other write passes.
+type interim struct {
+	sync.Mutex
+	interimLook
+}
+
+// beginsFurtherWork reports whether the program has left a failed message behind, and is about to make a change for the
+// further one. It needs the ledger's lock.
+func beginsFurtherWork(t *ledger.Trial, p *history.Profile, m moment.Moment) bool {
+	isSingleError := t.Struck() && t.FaultKind().Error != "" && t.Fault.Messages <= 1
+	hasFurther := t.Fault.Meanwhile > 0 && len(t.Messages) == t.Fed+2 && !p.Source.Requests
+	if !isSingleError || !hasFurther || !m.Changes() {
+		return false
+	}
+	failed, further := t.Messages[t.Fed], t.Messages[t.Fed+1]
+	if failed.Owed == 0 {
+		return further.Deliveries > 0
+	}
+	acksLate := p.Source.Commits || p.Rhythm.Timed
+	isBatch := slices.Contains(m.About, failed.Number) && !units.InSQLite(m) // a page also holds earlier messages
+	return acksLate && slices.Contains(m.About, further.Number) && !isBatch
+}
+
+// lookInInterim takes a change, and looks at the stores if it is the first for the further message.
+func (r *running) lookInInterim(ctx context.Context, m moment.Moment) {
+	var now interimLook
+	var numbers []string
+	r.Ledger.With(func(records *ledger.Records) {
+		if t := records.Current; beginsFurtherWork(t, r.Profile, m) {
+			now.trial, now.deliveries = t, t.Messages[t.Fed].Deliveries
+			numbers = read.Numbers(ledger.MessagesOf(records.Trials))
+		}
+	})
+	if now.trial == nil {
+		return
+	}
+	r.interim.Lock()
+	defer r.interim.Unlock()
+	if r.interim.trial == now.trial {
+		return
+	}
+	ctx, release := r.holdForLook(ctx)
+	defer release()
+	now.look, _ = r.look(ctx) // after an error it shows no work, so the fault runs again without the further message
+	now.look.Numbers = numbers[:len(numbers)-1]
+	r.interim.interimLook = now
+}
+
+// interimOf returns the look of a finished trial, or nil. It is of no use if the failed message has come again after it.
+func (r *running) interimOf(t *ledger.Trial) *Look {
+	r.interim.Lock()
+	taken := r.interim.interimLook
+	r.interim.Unlock()
+	if taken.trial != t || read.Locked(r.Ledger, func() int { return t.Messages[t.Fed].Deliveries }) > taken.deliveries {
+		return nil
+	}
+	return &taken.look
+}
