@@ -3,7 +3,6 @@ package run
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/mqlab/mqlab/labs"
@@ -35,22 +34,36 @@ func (r *running) startAgain(ctx context.Context) error {
 	return nil
 }
 
-// erased names the places that have had lasting rows for some messages, and have none for them any more.
+// erased names the places that have had lasting rows for some messages, and have none for them any more. A place that had
+// only the latest message does not count, because the next one has replaced it.
 func erased(before, after *compare.Changes, matcher *probe.Matcher) (places []string) {
-	isEarlier := func(number string) bool { return slices.Contains(before.Numbers, number) }
-	namesMessage := func(value string) bool { return slices.ContainsFunc(matcher.Find([]byte(value)), isEarlier) }
-	isWork := func(row store.Row) bool {
-		return !row.Expires && slices.ContainsFunc(slices.Collect(maps.Values(row.Values)), namesMessage)
-	}
+	isLater := func(number string) bool { return !slices.Contains(before.Numbers, number) }
+	earlierIn := func(rows []store.Row) int { return len(slices.DeleteFunc(numbersIn(rows, matcher), isLater)) }
 	for place, table := range before.Tables {
 		unread := slices.Contains(after.Unread, place.Store) || slices.Contains(after.Unread, place.Name)
 		if unread || table.Kind == labs.ProbeMock {
 			continue
 		}
-		if slices.ContainsFunc(table.After, isWork) && !slices.ContainsFunc(after.Tables[place].After, isWork) {
+		had := earlierIn(table.After)
+		hadOnlyLatest := had == 1 && len(before.Numbers) > 1
+		if had > 0 && !hadOnlyLatest && earlierIn(after.Tables[place].After) == 0 {
 			places = append(places, place.Name)
 		}
 	}
 	slices.Sort(places)
 	return slices.Compact(places)
+}
+
+// numbersIn returns the messages that the lasting rows name, each once.
+func numbersIn(rows []store.Row, matcher *probe.Matcher) (numbers []string) {
+	for _, row := range rows {
+		if row.Expires {
+			continue
+		}
+		for _, value := range row.Values {
+			numbers = append(numbers, matcher.Find([]byte(value))...)
+		}
+	}
+	slices.Sort(numbers)
+	return slices.Compact(numbers)
 }
