@@ -46,7 +46,7 @@ func (r *runner) recheck(ctx context.Context, e *entry, pace wait.Pace, followed
 	}
 	worst := followed
 	for _, script := range followed.rechecks {
-		script.Pace = pace
+		script.Pace = pace // a chain may have begun at another
 		alone, err := r.play(ctx, e, script)
 		if err != nil {
 			return alone, err

@@ -22,7 +22,7 @@ type interimLook struct {
 	deliveries int // of the failed message, before the look
 }
 
-// interim holds the latest one. The tracer's goroutines hold the lock during the look, so that no other write passes.
+// interim holds the latest look. The tracer's goroutines hold the lock during the look, so that no other write passes.
 type interim struct {
 	sync.Mutex
 	interimLook
@@ -65,7 +65,7 @@ func (r *running) lookInInterim(ctx context.Context, m moment.Moment) {
 	}
 	ctx, release := r.holdForLook(ctx)
 	defer release()
-	now.look, _ = r.look(ctx) // after an error it shows no work, so the fault runs again without the further message
+	now.look, _ = r.look(ctx) // a failed look is empty, so it counts as a difference
 	now.look.Numbers = numbers[:len(numbers)-1]
 	r.interim.interimLook = now
 }

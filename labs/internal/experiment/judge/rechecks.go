@@ -5,8 +5,8 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
-// Rechecks takes an experiment that has passed. If anything was amiss before a message that followed the fault, it returns
-// the script without that message. What was amiss may only be work that was still to come, so it takes that run to tell.
+// Rechecks takes an experiment that has passed. For each look that has shown something amiss before a later message, it
+// returns the script that ends without that message. Only such a run can tell damage from work that was still to come.
 func (j *Judge) Rechecks(s run.Script, got run.Recording, reference Reference) (scripts []run.Script, _ error) {
 	if got.End() == nil || s.NoFollowUp {
 		return nil, nil
@@ -26,8 +26,10 @@ func (j *Judge) Rechecks(s run.Script, got run.Recording, reference Reference) (
 }
 
 func dropFurtherMessage(e *run.Episode) {
-	e.Fault = new(*e.Fault)
-	e.Fault.Meanwhile = 0
+	if e.Fault != nil {
+		e.Fault = new(*e.Fault)
+		e.Fault.Meanwhile = 0
+	}
 }
 
 func (j *Judge) wasAmissEarly(got run.Recording, reference Reference) (bool, error) {
