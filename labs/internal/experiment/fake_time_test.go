@@ -281,6 +281,22 @@ func TestALaterMessageHidesNoDamage(t *testing.T) {
 	})
 }
 
+func TestAnImpossibleOrderExplainsNoDamage(t *testing.T) {
+	notesLatest := func(p *runtest.Process, id string) {
+		if !p.Has("done", id) {
+			p.Insert("done", id)
+			p.Replace("latest", id)
+		}
+		p.Ack()
+	}
+	withProgram(t, notesLatest, func(t *testing.T, f *fakeTest) {
+		f.Setup.Choice.Only = []string{"before write latest"}
+		if got := failures(f.history(t)); len(got) == 0 {
+			t.Error("no fault has failed")
+		}
+	})
+}
+
 // counting returns a handler that stores each order, and then replaces their count. Only that write may be given up.
 func counting(givesUp bool) func(*runtest.Process, string) {
 	return func(p *runtest.Process, id string) {

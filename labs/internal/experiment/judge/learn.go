@@ -178,6 +178,7 @@ func (j *Judge) learnNoise(runs *faultless) {
 		u.Noise = u.LearnSeeds(u.Seeded, runs.seededVaried.Changes(), runs.seededVaried.Variation)
 	}
 	j.usual, j.overwritten = u, u.Overwritten()
+	j.hasLateWork = len(u.Compare(u.End, u.Path[len(u.Path)-1], nil)) > 0
 	j.needsTicks = runs.quick.End() != nil && len(u.Compare(u.End, runs.quick.Changes(), nil)) > 0
 }
 

@@ -101,10 +101,22 @@ func (e *experiment) orders(reference run.Recording) [][]string {
 		return [][]string{e.got.Changes().Numbers}
 	}
 	shown, observed := e.usual.Order(reference.Changes(), e.got.Changes()), observedOrder(e.got)
-	if shown == nil || slices.Equal(shown, observed) {
+	if shown == nil || slices.Equal(shown, observed) || e.overtakesLeadIn(shown, observed) {
 		return [][]string{observed}
 	}
 	return [][]string{shown, observed}
+}
+
+// overtakesLeadIn reports whether an order is impossible, because it puts a message before the one that the program had
+// finished ahead of the fault. Such an order would explain away a row that still names that message as the latest.
+func (e *experiment) overtakesLeadIn(order, observed []string) bool {
+	episode := e.got.Script.Episodes[0]
+	if episode.Fault == nil || episode.Messages == nil || e.hasLateWork {
+		return false
+	}
+	leadIn := episode.Messages[0].Number
+	wasFinished := observed[0] == leadIn && e.messages[0].Deliveries <= 1
+	return wasFinished && order[0] != leadIn
 }
 
 // asRecords reports whether the failed requests of a run have only left records of their failure.

@@ -5,6 +5,7 @@ prepare: |
   orders() { rabbitmq --sandbox --queue orders --message "$ORDER" --fail-fast "$@"; }
   on_postgres() { orders --server postgres --setup 'psql -q "$PG" -f schema.sql' "$@"; }
   with_session() { orders --server redis --seed 'exec: redis-cli SET session:order-{n} signed-in EX 2592000' "$@"; }
+  with_cache() { orders --server redis --seed 'exec: redis-cli SET order-list outdated' "$@"; }
   with_key() { on_postgres --seed "$PG: INSERT INTO api_keys VALUES ('order-{n}')" "$@"; }
   with_upload() { orders --seed 'exec: mkdir -p uploads; echo "card,4242" >uploads/order-{n}.csv' "$@"; }
   payments() {
@@ -44,6 +45,22 @@ cases:
     why: An error ends the program, and the redelivery computes the sum.
     truth: {verdict: SAFE}
     run: orders -- python day_total.py
+  stale-last-order:
+    why: After a crash, the redelivery finds the order, and the shop goes on showing the one before it as the latest.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'last_order.py:10'}
+    run: BUG=1 orders -- python last_order.py
+  stale-last-order-fixed:
+    why: The order and the latest order are one transaction.
+    truth: {verdict: SAFE}
+    run: orders -- python last_order.py
+  stale-cache:
+    why: An error in the invalidation is swallowed. The seed of the next message would hide that. No outage is tried, which would show it too.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'cached_list.py:18'}
+    run: BUG=1 with_cache --only 'error at' -- python cached_list.py
+  stale-cache-fixed:
+    why: An error ends the program, and the redelivery removes the list.
+    truth: {verdict: SAFE}
+    run: with_cache -- python cached_list.py
   revoke-session:
     why: After a crash, the redelivery finds the user locked, and leaves the session alive.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'lockout.py:13'}
