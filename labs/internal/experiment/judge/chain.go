@@ -86,8 +86,11 @@ func (j *Judge) Clear(chain []run.Recording, prefixes Prefixes) (_ *Finding, equ
 			return nil, true
 		}
 	}
-	if look := got.Interim; look != nil && j.overwritten.HasAny(j.usual.Compare(prefixes[len(look.Numbers)-1], &look.Changes, nil)) {
-		return nil, true
+	if look := got.Interim; look != nil {
+		differences := j.usual.Compare(prefixes[len(look.Numbers)-1], &look.Changes, nil)
+		if j.overwritten.HasAny(differences) {
+			return nil, true
+		}
 	}
 	f, err := j.Judge(got, j.onlyReference(got, want.To))
 	if err != nil || !f.isHarmless() || !wentAsPlanned(got) {
