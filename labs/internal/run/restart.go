@@ -3,6 +3,7 @@ package run
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/mqlab/mqlab/labs"
@@ -37,8 +38,11 @@ func (r *running) startAgain(ctx context.Context) error {
 // erased names the places that have had lasting rows for some messages, and have none for them any more. A place that had
 // only the latest message does not count, because the next one has replaced it.
 func erased(before, after *compare.Changes, matcher *probe.Matcher) (places []string) {
-	isLater := func(number string) bool { return !slices.Contains(before.Numbers, number) }
-	earlierIn := func(rows []store.Row) int { return len(slices.DeleteFunc(numbersIn(rows, matcher), isLater)) }
+	earlierIn := func(rows []store.Row) int {
+		named := matcher.Count(lastingValues(rows))
+		maps.DeleteFunc(named, func(number string, _ int) bool { return !slices.Contains(before.Numbers, number) })
+		return len(named)
+	}
 	for place, table := range before.Tables {
 		unread := slices.Contains(after.Unread, place.Store) || slices.Contains(after.Unread, place.Name)
 		if unread || table.Kind == labs.ProbeMock {
@@ -54,16 +58,12 @@ func erased(before, after *compare.Changes, matcher *probe.Matcher) (places []st
 	return slices.Compact(places)
 }
 
-// numbersIn returns the messages that the lasting rows name, each once.
-func numbersIn(rows []store.Row, matcher *probe.Matcher) (numbers []string) {
+// lastingValues returns the values of the rows that do not expire.
+func lastingValues(rows []store.Row) (values []string) {
 	for _, row := range rows {
-		if row.Expires {
-			continue
-		}
-		for _, value := range row.Values {
-			numbers = append(numbers, matcher.Find([]byte(value))...)
+		if !row.Expires {
+			values = slices.AppendSeq(values, maps.Values(row.Values))
 		}
 	}
-	slices.Sort(numbers)
-	return slices.Compact(numbers)
+	return values
 }
