@@ -15,17 +15,19 @@ import (
 // An error is followed at once by a further message, whose ack may cover the failed one. That message can also overwrite
 // a wrong value. The program need not rest between the two, so the run looks at the stores while it holds a write.
 
-// interimLook is such a look.
-type interimLook struct {
+// InterimLook is such a look.
+type InterimLook struct {
+	Look
+	Failed bool `json:",omitempty"` // the stores could not be read, so anything may have been amiss
+
 	trial      *ledger.Trial
-	look       Look
 	deliveries int // of the failed message, before the look
 }
 
 // interim holds the latest look. The tracer's goroutines hold the lock during the look, so that no other write passes.
 type interim struct {
 	sync.Mutex
-	interimLook
+	latest InterimLook
 }
 
 // beginsFurtherWork reports whether the program has left a failed message behind, and is about to make a change for the
@@ -47,7 +49,7 @@ func beginsFurtherWork(t *ledger.Trial, p *history.Profile, m moment.Moment) boo
 
 // lookInInterim takes a change, and looks at the stores if it is the first for the further message.
 func (r *running) lookInInterim(ctx context.Context, m moment.Moment) {
-	var now interimLook
+	var now InterimLook
 	var numbers []string
 	r.Ledger.With(func(records *ledger.Records) {
 		if t := records.Current; beginsFurtherWork(t, r.Profile, m) {
@@ -60,23 +62,25 @@ func (r *running) lookInInterim(ctx context.Context, m moment.Moment) {
 	}
 	r.interim.Lock()
 	defer r.interim.Unlock()
-	if r.interim.trial == now.trial {
+	if r.interim.latest.trial == now.trial {
 		return
 	}
 	ctx, release := r.holdForLook(ctx)
 	defer release()
-	now.look, _ = r.look(ctx) // a failed look is empty, so it counts as a difference
-	now.look.Numbers = numbers[:len(numbers)-1]
-	r.interim.interimLook = now
+	look, err := r.look(ctx)
+	now.Look, now.Failed = look, err != nil
+	now.Numbers = numbers[:len(numbers)-1]
+	r.interim.latest = now
 }
 
 // interimOf returns the look of a finished trial, or nil. It is of no use if the failed message has come again after it.
-func (r *running) interimOf(t *ledger.Trial) *Look {
+func (r *running) interimOf(t *ledger.Trial) *InterimLook {
 	r.interim.Lock()
-	taken := r.interim.interimLook
+	taken := r.interim.latest
 	r.interim.Unlock()
 	if taken.trial != t || read.Locked(r.Ledger, func() int { return t.Messages[t.Fed].Deliveries }) > taken.deliveries {
 		return nil
 	}
-	return &taken.look
+	taken.trial = nil // a recording must not keep the ledger alive
+	return &taken
 }

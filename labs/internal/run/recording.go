@@ -23,7 +23,7 @@ type Recording struct {
 
 	Looks     []Look             // one for each episode, until the program is stuck or a fault is not tried
 	Early     *EarlyLook         `json:",omitempty"` // after the recovery from the last fault; nil if no follow-up message has come then
-	Interim   *Look              `json:",omitempty"` // amid the recovery from an error, before the message that was sent meanwhile
+	Interim   *InterimLook       `json:",omitempty"` // amid the recovery from an error, before the message that was sent meanwhile
 	Path      []*compare.Changes // see Script.Watched
 	Steps     []compare.Step     `json:",omitempty"` // of the watched messages
 	Variation compare.Variation

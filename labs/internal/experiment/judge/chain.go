@@ -86,9 +86,9 @@ func (j *Judge) Clear(chain []run.Recording, prefixes Prefixes) (_ *Finding, equ
 			return nil, true
 		}
 	}
-	if look := got.Interim; look != nil {
+	if look := got.Interim; look != nil && j.overwritten != nil {
 		differences := j.usual.Compare(prefixes[len(look.Numbers)-1], &look.Changes, nil)
-		if j.overwritten.HasAny(differences) {
+		if look.Failed || j.overwritten.HasAny(differences) {
 			return nil, true
 		}
 	}

@@ -48,7 +48,10 @@ func (j *Judge) wasAmissInInterim(got run.Recording, reference Reference) (bool,
 	if got.Interim == nil || j.overwritten == nil {
 		return false, nil
 	}
-	e, err := j.examine(got.EndingAt(*got.Interim), reference)
+	if got.Interim.Failed {
+		return true, nil
+	}
+	e, err := j.examine(got.EndingAt(got.Interim.Look), reference)
 	if err != nil {
 		return false, err
 	}
