@@ -54,6 +54,7 @@ func libraries() map[string][]string {
 		"mqlab/gate/wire":                   {"golang.org/x/sys"},
 		"mqlab/gate/moment":                 {"github.com/hashicorp/golang-lru/v2"},
 		"mqlab/labs":                        {schema, "golang.org/x/sys"},
+		"mqlab/labs/runner":                 {"golang.org/x/sys"},
 		"mqlab/labs/evidence":               {schema},
 		"mqlab/internal/operation":          {pgx, compress, "go.mongodb.org/mongo-driver", "golang.org/x/net/http2"},
 		"mqlab/gate/relay":                  {"golang.org/x/net/http2"},

@@ -1,15 +1,13 @@
 package runner
 
 import (
-	"bufio"
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
+	"sync"
 	"syscall"
 	"time"
 
@@ -17,13 +15,6 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
-
-// orphanTimeout is how long a grandchild may keep the output open after the process has exited.
-const orphanTimeout = 2 * time.Second
-
-// maxStderr limits the saved standard error of a process, in bytes, including the output of a
-// user's program.
-const maxStderr = 16 << 20
 
 // child is the process of a role.
 type child struct {
@@ -47,32 +38,38 @@ func startChild(dir, step string, argv, env []string, line func(evidence.LogLine
 	c := &child{cmd: exec.Command(argv[0], argv[1:]...), done: make(chan struct{})} //nolint:noctx // the runner ends the process with signals, in the scenario's order
 	c.cmd.Env = env
 	c.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	c.cmd.WaitDelay = orphanTimeout
-	outputs := []*output{{step: step, name: step + labs.OutSuffix, line: line, lost: lost},
-		{step: step, name: step + evidence.ErrSuffix, line: func(evidence.LogLine) {}, lost: lost, most: maxStderr}}
-	c.cmd.Stdout, c.cmd.Stderr = outputs[0], outputs[1]
-	var err error
-	for _, o := range outputs {
-		if o.file, err = os.Create(filepath.Join(dir, o.name)); err != nil {
-			break
-		}
-	}
+	stdout := &output{step: step, name: step + labs.OutSuffix, line: line, lost: lost}
+	stderr := &output{step: step, name: step + evidence.ErrSuffix, line: func(evidence.LogLine) {}, lost: lost, most: maxStderr}
+	outputs := []*output{stdout, stderr}
+	err := cmp.Or(stdout.open(dir), stderr.open(dir))
 	var over func() error
 	if err == nil {
+		c.cmd.Stdout, c.cmd.Stderr = stdout.writeEnd, stderr.writeEnd
 		over, err = process.Start(c.cmd)
+	}
+	for _, o := range outputs {
+		o.writeEnd.Close() //nolint:errcheck // the process has its own copy; nil is fine too
 	}
 	if err != nil {
 		for _, o := range outputs {
-			o.file.Close() //nolint:errcheck // nothing was written; nil is fine too
+			o.close() //nolint:errcheck // nothing was written
 		}
 		return nil, fmt.Errorf("start %s: %w", step, err)
 	}
 	go func() { // ends with the process
+		var copying sync.WaitGroup
+		for _, o := range outputs {
+			copying.Go(o.copy)
+		}
 		err := over()
+		for _, o := range outputs {
+			_ = o.readEnd.SetReadDeadline(time.Now().Add(orphanTimeout)) // an open pipe accepts any deadline
+		}
+		copying.Wait()
 		var x exit
 		for _, o := range outputs {
 			x.cut = x.cut || o.cut
-			x.failed = errors.Join(x.failed, o.failed, o.file.Close())
+			x.failed = errors.Join(x.failed, o.failed, o.close())
 		}
 		if x.cut {
 			c.kill(syscall.SIGKILL) //nolint:errcheck // best effort: the grandchild may have left the group
@@ -92,66 +89,6 @@ func exitCode(s *os.ProcessState, err error) (int, string) {
 		return 128 + int(w.Signal()), w.Signal().String()
 	}
 	return s.ExitCode(), ""
-}
-
-// output copies a process's standard output or standard error to a file.
-type output struct {
-	step, name string
-	file       *os.File
-	line       func(evidence.LogLine)
-	lost       func(error)
-	most       int64 // maximum bytes to save; 0: no limit
-	kept       int64
-	full       bool  // a write has failed
-	cut        bool  // the pipe was closed before EOF
-	failed     error // the read error
-}
-
-// ReadFrom copies the output to the file and passes each line to o.line, truncating lines that are
-// too long to parse. ReadFrom never fails, so os/exec copies until EOF.
-func (o *output) ReadFrom(from io.Reader) (int64, error) {
-	r := bufio.NewReaderSize(from, 64<<10)
-	var text []byte
-	for n := 1; ; {
-		part, err := r.ReadSlice('\n')
-		o.Write(part) //nolint:errcheck // Write reports errors through o.lost
-		if room := evidence.MaxLine + 1 - len(text); room > 0 {
-			text = append(text, part[:min(room, len(part))]...)
-		}
-		if errors.Is(err, bufio.ErrBufferFull) {
-			continue
-		}
-		if len(text) > 0 {
-			text = bytes.TrimSuffix(bytes.TrimSuffix(text, []byte("\n")), []byte("\r"))
-			o.line(evidence.ReadLine(o.step, o.name, n, string(text)))
-			text = text[:0]
-			n++
-		}
-		switch {
-		case err == nil:
-			continue
-		case errors.Is(err, os.ErrClosed):
-			o.cut = true
-		case !errors.Is(err, io.EOF):
-			o.failed = fmt.Errorf("copy the output of %s: %w", o.step, err)
-		}
-		return 0, nil
-	}
-}
-
-// Write reports the first write error to o.lost and discards later output, so that the process
-// never blocks.
-func (o *output) Write(b []byte) (int, error) {
-	if o.kept += int64(len(b)); o.most > 0 && o.kept > o.most {
-		return len(b), nil
-	}
-	if !o.full {
-		if _, err := o.file.Write(b); err != nil {
-			o.full = true
-			o.lost(fmt.Errorf("save the output of %s: %w", o.step, err))
-		}
-	}
-	return len(b), nil
 }
 
 // signal sends a signal to the group of a process that has not ended.

@@ -2,8 +2,10 @@ package runner
 
 import (
 	"os/exec"
+	"strconv"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/mqlab/mqlab/labs/evidence"
 )
@@ -38,5 +40,24 @@ func TestSignalAfterTheEnd(t *testing.T) {
 	}
 	if err := bystander.Wait(); err != nil {
 		t.Errorf("the bystander: %v", err)
+	}
+}
+
+// The run loop takes no line while it waits for a busy broker or disk. The process may exit meanwhile.
+func TestSlowReaderLosesNoOutput(t *testing.T) {
+	t.Parallel()
+	const lines = 10_000 // less than a pipe holds
+	read, ended := 0, make(chan exit, 1)
+	line := func(evidence.LogLine) {
+		if read++; read == 1 {
+			time.Sleep(orphanTimeout + time.Second) // this delay is the subject of the test
+		}
+	}
+	argv := []string{"seq", strconv.Itoa(lines)}
+	if _, err := startChild(t.TempDir(), "step", argv, nil, line, func(error) {}, func(x exit) { ended <- x }); err != nil {
+		t.Fatal(err)
+	}
+	if x := <-ended; x != (exit{}) || read != lines {
+		t.Errorf("the process ended with %+v after %d of %d lines", x, read, lines)
 	}
 }

@@ -5,8 +5,7 @@ package runner
 const maxEvents = 1 << 16
 
 // events is the queue from other goroutines to the run loop. The buffer is large so that output is
-// still read while the loop waits for the broker. Otherwise an exited process would seem to keep
-// its output open.
+// still read while the loop waits for the broker.
 type events struct {
 	queue chan func()
 	over  chan struct{} // closed when the loop has ended
