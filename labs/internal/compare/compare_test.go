@@ -84,6 +84,9 @@ func TestCompare(t *testing.T) {
 		"as many other rows": {
 			usual: `t {"u":"$a","n":1}|u {"id":"$a","m":"$1"}`, got: `t {"u":"$b","n":2}|u {"id":"$a","m":"$1"}`, want: "- the content of t is not the same",
 		},
+		"the row of an earlier message": {
+			usual: `latest {"key":"k","m":"$2"}`, got: `latest {"key":"k","m":"$1"}`, want: "- latest has no entry for this message",
+		},
 		"an amount beside an ID": {usual: `f $a,100,$now`, got: `f $a,200,$now`, want: "- f.body is *,200,*, not *,100,*"},
 		"a total in a column of IDs": {
 			usual: `kv {"key":"last","v":"$a"}|kv {"key":"sum","v":1000000}`, got: `kv {"key":"last","v":"$a"}|kv {"key":"sum","v":2000000}`, want: "+ kv.v is 2000000",

@@ -60,6 +60,8 @@ func (c *comparison) describeCount(r *row) string {
 		return fmt.Sprintf("%s still has %s that should be gone", name, store.Count(max(1, got-want), store.Noun(kind)))
 	case r.untouched:
 		return fmt.Sprintf("%s has lost %s that should have stayed", name, store.Count(max(1, want-got), store.Noun(kind)))
+	case got == 0 && len(c.got.rows[r.place]) == len(c.want.rows[r.place]): // the row of another message has taken its place
+		return fmt.Sprintf("%s has no %s for this message", name, store.Noun(kind))
 	case got == 0:
 		return fmt.Sprintf("%s has no %s", name, store.Noun(kind))
 	}
