@@ -23,17 +23,20 @@ step() { printf '\n== %s (at %d s)\n' "$1" $SECONDS && "${@:2}" || failed+=$'\n'
 beside() { "${@:2}" >"$work/$1.log" 2>&1 & running[$1]=$!; }
 collect() { step "$1" wait "${running[$1]}"; cat "$work/$1.log"; }
 full() { [ -z "$full" ] || "$@"; }
-go_test() { go test -count=1 -vet=off -timeout $limit "$@" 2>&1 | tee -a "$work/test.log"; }
+# logged NAME COMMAND keeps a copy of the output, for the summary at the end.
+logged() { "${@:2}" 2>&1 | tee -a "$work/$1.log"; }
+go_test() { logged test go test -count=1 -vet=off -timeout $limit "$@"; }
 race_test() { CGO_ENABLED=${full:-0} go_test ${full:+-race} "$@"; }
 # These two start thousands of short processes, which are cheapest with a single thread each.
 cli_test() { go_test -exec 'env GOMAXPROCS=1' -parallel 4 "$@"; }
-labs() { GOMAXPROCS=${threads-1} "$mqlab" run "$@" --repeat "${MQLAB_TEST_ROUNDS:-1}" --parallel 4 --runs "$work/runs"; }
+labs() { GOMAXPROCS=${threads-1} logged labs "$mqlab" run "$@" --repeat "${MQLAB_TEST_ROUNDS:-1}" --parallel 4 --runs "$work/runs"; }
+corpus() { logged corpus "$work/corpus" -mqlab "$mqlab" "$@"; }
 few_cases() {
   local code=0
-  "$work/corpus" -mqlab "$mqlab" stock-right check-then-insert finally-ack-upsert put-and-named-key streams-timed-ack \
+  corpus stock-right check-then-insert finally-ack-upsert put-and-named-key streams-timed-ack \
     timer-books-again timer-counts-ticks -- --sandbox || code=1
-  BROKER=native "$work/corpus" -mqlab "$mqlab" readme-example kafka-commit-covers-the-batch -- --sandbox --fail-fast || code=1
-  "$work/corpus" -mqlab "$mqlab" recovery-marks-first two-sweepers-take-one-row zombie-after-cut && return $code
+  BROKER=native corpus readme-example kafka-commit-covers-the-batch -- --sandbox --fail-fast || code=1
+  corpus recovery-marks-first two-sweepers-take-one-row zombie-after-cut && return $code
 }
 loopback_only() { local status && status=$("$mqlab" broker status) && echo "$status" && [[ $status != *"all interfaces"* ]]; }
 address() { sed -n 's/\\u0026/\&/g; s/.*"address":"\([^"]*\)".*/\1/p' "$MQLAB_STATE/kept/$1.json"; }
@@ -45,8 +48,14 @@ on_rabbitmq4() (
   MQLAB_TEST_BROKER_RABBITMQ=$(address rabbitmq) code=0
   go_test -p 1 -skip '/ten-thousand|//ten-thousand' ./brokers/rabbitmq/... || code=1
   cli_test -run 'TestTraps|TestKillAtMoments/rabbitmq' ./cmd/mqlab || code=1
-  scripts/rabbitmq4.sh "$mqlab" run 'rabbitmq/*' --broker native --parallel 4 --runs "$work/runs4" && exit $code
+  logged labs scripts/rabbitmq4.sh "$mqlab" run 'rabbitmq/*' --broker native --parallel 4 --runs "$work/runs4" && exit $code
 )
+# causes names the tests, cases and labs that have failed, because a CI system may show only the last lines.
+causes() {
+  grep -ash -A2 -E '^ *--- FAIL|^panic' "$work/test.log" || true
+  grep -ash -A1 -E '^(WRONG|FIXED|BROKEN) ' "$work/corpus.log" || true
+  grep -ash '^NOT HELD' "$work/labs.log" || true
+}
 
 unmount_leftovers
 go build -o "$work" ./cmd/mqlab ./cmd/mqlab/internal/corpus
@@ -99,4 +108,4 @@ collect "pages in a browser"
 full collect "arm64: the tracer"
 collect lint
 step "results of go test" grep -aE '^(ok|FAIL|---|\?|panic)' "$work/test.log"
-if [ -n "$failed" ]; then echo "$failed" && exit 1; fi
+if [ -n "$failed" ]; then step "causes" causes && echo "$failed" && exit 1; fi
