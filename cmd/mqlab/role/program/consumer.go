@@ -172,7 +172,8 @@ func (c *consumer) gateEnv(ctx context.Context) []string {
 	return c.programGate.Expect(g)
 }
 
-// watch supervises the program until an error occurs or the role is asked to finish.
+// watch supervises the program until an error occurs or the role is asked to finish. On an empty destination, that
+// request may come before the program has subscribed or failed to, so watch waits for that too.
 func (c *consumer) watch(ctx context.Context, ended func() error) error {
 	over := make(chan error, 1)
 	go func() { over <- ended() }() // ends with the program
@@ -181,14 +182,17 @@ func (c *consumer) watch(ctx context.Context, ended func() error) error {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	defer signal.Stop(signals)
-	ready, running, ends := c.ready, over, 0
-	for {
+	ready, finishing, running, ends := c.ready, c.Gate.Finishing(), over, 0
+	for ready != nil || finishing != nil {
 		select {
 		case <-ready:
 			ready = nil
 			slow.Stop()
 		case <-slow.C:
-			return fmt.Errorf("%w within %s", ErrSilent, c.patience())
+			if finishing != nil {
+				return fmt.Errorf("%w within %s", ErrSilent, c.patience())
+			}
+			ready = nil // no message waits for the program
 		case err := <-c.failed:
 			return err
 		case err := <-running:
@@ -208,15 +212,16 @@ func (c *consumer) watch(ctx context.Context, ended func() error) error {
 				return err
 			}
 			go func() { over <- next() }() // as above
-		case <-c.Gate.Finishing():
-			return c.finish(ctx, over)
+		case <-finishing:
+			finishing = nil
 		case <-signals:
 			c.Log("stopping", labs.Pair{Key: c.Destination.Kind(), Value: c.Destination.Name()})
-			return c.finish(ctx, over)
+			finishing = nil
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
+	return c.finish(ctx, over)
 }
 
 // shouldRestart decides whether to restart the program after its n-th exit, as a supervisor
@@ -278,13 +283,6 @@ func (c *consumer) awaitStrike() {
 
 // finish waits for the program's work to settle, then stops the program gracefully.
 func (c *consumer) finish(ctx context.Context, over <-chan error) error {
-	if c.again.Load() || c.received.Load() == 0 { // after a fault, the program may have unfinished work to resume
-		select {
-		case <-c.ready:
-		case <-time.After(c.patience()):
-		case <-ctx.Done():
-		}
-	}
 	doubt := 0
 	if c.held.Load() {
 		doubt = 10
