@@ -43,7 +43,7 @@ func TestSignalAfterTheEnd(t *testing.T) {
 	}
 }
 
-// The run loop takes no line while it waits for a busy broker or disk. The process may exit meanwhile.
+// A busy disk or a stalled machine can hold up the reader until long after the process has exited.
 func TestSlowReaderLosesNoOutput(t *testing.T) {
 	t.Parallel()
 	const lines = 10_000 // less than a pipe holds

@@ -108,13 +108,13 @@ func (o *output) copy() {
 // save reports the first write error to o.lost and discards later output, so that the process
 // never blocks.
 func (o *output) save(b []byte) {
-	if o.kept += int64(len(b)); o.most > 0 && o.kept > o.most {
+	o.kept += int64(len(b))
+	overLimit := o.most > 0 && o.kept > o.most
+	if overLimit || o.full {
 		return
 	}
-	if !o.full {
-		if _, err := o.file.Write(b); err != nil {
-			o.full = true
-			o.lost(fmt.Errorf("save the output of %s: %w", o.step, err))
-		}
+	if _, err := o.file.Write(b); err != nil {
+		o.full = true
+		o.lost(fmt.Errorf("save the output of %s: %w", o.step, err))
 	}
 }
