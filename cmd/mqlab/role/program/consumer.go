@@ -173,7 +173,8 @@ func (c *consumer) gateEnv(ctx context.Context) []string {
 }
 
 // watch supervises the program until an error occurs or the role is asked to finish. On an empty destination, that
-// request may come before the program has subscribed or failed to, so watch waits for that too.
+// request may come before the program has subscribed or failed to, so watch waits for that too. After a fault, the
+// program may have unfinished work to resume.
 func (c *consumer) watch(ctx context.Context, ended func() error) error {
 	over := make(chan error, 1)
 	go func() { over <- ended() }() // ends with the program
