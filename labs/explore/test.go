@@ -108,6 +108,9 @@ func (t *Test) runEngine(ctx context.Context, sc *labs.Scenario, around *surroun
 	var result *Result
 	err := around.serve(ctx, func(ctx context.Context) (err error) {
 		result, err = t.engine(sc, around, command, reserve).Run(ctx)
+		if result != nil {
+			result.History.State.OneWorld = true
+		}
 		if err == nil && t.Setup.Scout {
 			result.evidence.Env, result.evidence.Scenario = slices.Concat(os.Environ(), sc.Test.Env), sc
 			result.Proposals = propose.Probes(ctx, result.evidence)

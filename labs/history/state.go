@@ -12,6 +12,8 @@ type State struct {
 	Compared []string `json:"compared,omitempty"`
 	// Encrypted lists the SQL servers that get a message's work under TLS.
 	Encrypted []string `json:"encrypted,omitempty"`
+	// OneWorld is set if all faults have shared their stores, so that none was compared with a run without it.
+	OneWorld bool `json:"oneWorld,omitempty"`
 
 	// The remaining fields are set only in the sandbox.
 	Masks      []string `json:"masks,omitempty"`      // what is not compared literally, and why

@@ -13,6 +13,7 @@ import (
 // verdict PASSED.
 type Omissions struct {
 	Chosen     bool     // the user's flags have left faults out, or have tolerated failures
+	OneWorld   bool     // no fault was compared with a run without it
 	Uncompared []string // the places that a message changes, and that mqlab could not compare
 	Different  []string // the places that differ after the faults, without counting as a failure
 	Undecided  []string // the faults after which a message's fate is unknown
@@ -22,12 +23,12 @@ type Omissions struct {
 
 // None reports whether the account is complete.
 func (o Omissions) None() bool {
-	return !o.Chosen && len(slices.Concat(o.Uncompared, o.Different, o.Undecided, o.Untried, o.Missed)) == 0
+	return !o.Chosen && !o.OneWorld && len(slices.Concat(o.Uncompared, o.Different, o.Undecided, o.Untried, o.Missed)) == 0
 }
 
 // OmissionsOf decides between SAFE and PASSED. It reads no trial, so it also suits the merged parts of a test.
 func OmissionsOf(h *history.History, findings []evidence.Finding) Omissions {
-	o := Omissions{Chosen: leavesOut(h), Missed: h.Course.Untried}
+	o := Omissions{Chosen: leavesOut(h), OneWorld: h.State.OneWorld, Missed: h.Course.Untried}
 	for _, gap := range h.State.Gaps {
 		if gap.Differs {
 			o.Different = with(o.Different, gap.Place)

@@ -25,6 +25,7 @@ func TestSafeNeedsACompleteAccount(t *testing.T) {
 		"outside the probes":  {finding: evidence.Finding{Fault: "differs: payments", Hazard: "effects", Outcome: evidence.Lost, Warning: true}},
 		"a gap":               {state: history.State{Gaps: []history.Gap{{Place: "carts"}}}},
 		"a probed gap":        {state: history.State{Gaps: []history.Gap{{Place: "carts", Probed: true}}}, complete: true},
+		"no reference":        {state: history.State{OneWorld: true}},
 		"SQL under TLS":       {state: history.State{Encrypted: []string{"db:5432"}}},
 	} {
 		h := &history.History{State: c.state}

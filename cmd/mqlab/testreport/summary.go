@@ -246,6 +246,7 @@ func (t *Test) openPlaces() (s sentences) {
 	open := assert.OmissionsOf(t.History, t.Findings)
 	s.list("work that a fault has missed", open.Missed)
 	if outcome == assert.Held {
+		s.add(open.OneWorld, "no fault was compared with a run without it")
 		s.list("not compared", open.Uncompared)
 		s.list("different after the faults", open.Different)
 		s.list("undecided", briefly(open.Undecided))
