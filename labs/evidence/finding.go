@@ -25,28 +25,35 @@ const (
 
 // Finding is the result of a fault of `mqlab test`. Every report is written from findings.
 type Finding struct {
-	Fault       string    `json:"fault" jsonschema:"the fault's name"`
-	Description string    `json:"description,omitempty" jsonschema:"what the fault does, in words that may change from release to release"`
-	Hazard      string    `json:"hazard,omitempty" jsonschema:"the event of production for which the fault stands"`
-	How         string    `json:"how,omitempty" jsonschema:"the action, as in a lab's halt"`
-	Where       string    `json:"where,omitempty" jsonschema:"the moment at which the fault struck"`
-	ExposedBy   string    `json:"exposedBy,omitempty" jsonschema:"for an observation: the fault after which it was made"`
-	Outcome     Outcome   `json:"outcome" jsonschema:"once, lost, duplicated, reordered, stuck, inconclusive, not reached or not tried"`
-	Warning     bool      `json:"warning,omitempty" jsonschema:"the outcome does not count for the verdict"`
-	Tolerated   string    `json:"tolerated,omitempty" jsonschema:"the flag that has made a failure a warning: --allow or --accept"`
-	Condition   string    `json:"condition,omitempty" jsonschema:"set if the failure does not count by default: the program is safe only if this holds"`
-	Required    bool      `json:"required,omitempty" jsonschema:"the test cannot be SAFE without this fault"`
-	Topic       string    `json:"topic,omitempty" jsonschema:"for such a fault: its entry on the manual's page Why not SAFE?"`
-	Provisional bool      `json:"provisional,omitempty" jsonschema:"the test was interrupted before its last look, which might have changed the outcome"`
-	Cause       string    `json:"cause,omitempty" jsonschema:"a fixed word for the reason"`
-	Reason      string    `json:"reason,omitempty"`
-	Also        string    `json:"also,omitempty" jsonschema:"the reason for a loss beside a stuck program"`
-	Advice      string    `json:"advice,omitempty" jsonschema:"how to change the program"`
-	Probe       string    `json:"probe,omitempty" jsonschema:"the probe that shows the failure, if the test has several"`
-	Messages    []Handled `json:"messages,omitempty"`
-	Lab         string    `json:"lab,omitempty" jsonschema:"the file that repeats the fault"`
-	About       *About    `json:"about,omitempty" jsonschema:"what the reason names, as data"`
-	Blame       *Blame    `json:"blame,omitempty" jsonschema:"for a defect: the steps of the program that explain it"`
+	Fault       string     `json:"fault" jsonschema:"the fault's name"`
+	Description string     `json:"description,omitempty" jsonschema:"what the fault does, in words that may change from release to release"`
+	Hazard      string     `json:"hazard,omitempty" jsonschema:"the event of production for which the fault stands"`
+	How         string     `json:"how,omitempty" jsonschema:"the action, as in a lab's halt"`
+	Where       string     `json:"where,omitempty" jsonschema:"the moment at which the fault struck"`
+	ExposedBy   string     `json:"exposedBy,omitempty" jsonschema:"for an observation: the fault after which it was made"`
+	Outcome     Outcome    `json:"outcome" jsonschema:"once, lost, duplicated, reordered, stuck, inconclusive, not reached or not tried"`
+	Warning     bool       `json:"warning,omitempty" jsonschema:"the outcome does not count for the verdict"`
+	Tolerated   string     `json:"tolerated,omitempty" jsonschema:"the flag that has made a failure a warning: --allow or --accept"`
+	Condition   string     `json:"condition,omitempty" jsonschema:"set if the failure does not count: the program is safe only if this holds"`
+	Assumable   *Assumable `json:"assumable,omitempty" jsonschema:"set if the failure counts, but --assume would make it a condition"`
+	Required    bool       `json:"required,omitempty" jsonschema:"the test cannot be SAFE without this fault"`
+	Topic       string     `json:"topic,omitempty" jsonschema:"for such a fault: its entry on the manual's page Why not SAFE?"`
+	Provisional bool       `json:"provisional,omitempty" jsonschema:"the test was interrupted before its last look, which might have changed the outcome"`
+	Cause       string     `json:"cause,omitempty" jsonschema:"a fixed word for the reason"`
+	Reason      string     `json:"reason,omitempty"`
+	Also        string     `json:"also,omitempty" jsonschema:"the reason for a loss beside a stuck program"`
+	Advice      string     `json:"advice,omitempty" jsonschema:"how to change the program"`
+	Probe       string     `json:"probe,omitempty" jsonschema:"the probe that shows the failure, if the test has several"`
+	Messages    []Handled  `json:"messages,omitempty"`
+	Lab         string     `json:"lab,omitempty" jsonschema:"the file that repeats the fault"`
+	About       *About     `json:"about,omitempty" jsonschema:"what the reason names, as data"`
+	Blame       *Blame     `json:"blame,omitempty" jsonschema:"for a defect: the steps of the program that explain it"`
+}
+
+// Assumable is a fact about a deployment that would rule a failure out.
+type Assumable struct {
+	Name      string `json:"name" jsonschema:"the value of --assume"`
+	Condition string `json:"condition" jsonschema:"what that flag asserts"`
 }
 
 // About holds what the reason of a finding names, so that no program has to search that sentence.

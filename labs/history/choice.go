@@ -19,6 +19,7 @@ type Choice struct {
 	FailWrites bool           `json:"failWrites,omitempty"` // an error at every write
 	StopGroup  bool           `json:"stopGroup,omitempty"`  // the hazard workers counts for the verdict
 	Strict     []fault.Hazard `json:"strict,omitempty"`     // hazards whose conditions count as failures
+	Assume     []Assumption   `json:"assume,omitempty"`     // make some failures conditions
 	Skip       []fault.Hazard `json:"skip,omitempty"`       // hazards to leave out
 	Instances  int            `json:"instances,omitempty"`  // that run in production; 0 if unknown
 	Only       []string       `json:"only,omitempty"`       // parts of the names of the faults to try; empty means all
@@ -56,12 +57,13 @@ func (c *Choice) Insists(h fault.Hazard) bool {
 // Skips reports whether the user has left a hazard out.
 func (c *Choice) Skips(h fault.Hazard) bool { return slices.Contains(c.Skip, h) }
 
-// Counts reports whether the failures of a kind count for the verdict. Other failures are conditions.
+// Counts reports whether every failure of a kind counts for the verdict. Otherwise a stuck program is only a condition,
+// and so is harmed work under an assumption; see CountsHarm.
 func (c *Choice) Counts(kind *fault.Kind, p *Profile) bool {
 	if kind == fault.ExtendedOutage {
 		return c.Insists(kind.Hazard)
 	}
-	shared := kind.Hazard == fault.Instances && c.Instances != 1 && p.UsesServer()
+	shared := kind.Hazard == fault.Instances && p.UsesServer() && !c.Assumes(AssumptionAgainst(kind), p)
 	repeated := (kind.Hazard == fault.Resend || kind.Hazard == fault.Order) && p.Source.Retries && !kind.NeedsTopic
 	return shared || repeated || kind.Hazard.Condition() == "" || c.Insists(kind.Hazard) || c.All && kind.CountsWithAll
 }

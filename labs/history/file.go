@@ -17,7 +17,7 @@ const (
 	// File is the name of the history in a test's folder.
 	File = "history.json"
 	// Schema is the version of the file.
-	Schema = 1
+	Schema = 2
 	// mostBytes bounds a file that is read.
 	mostBytes = 256 << 20
 )
@@ -60,8 +60,8 @@ func Parse(b []byte) (*History, error) {
 	if err := json.Unmarshal(b, &version); err != nil {
 		return nil, located(b, err)
 	}
-	if version.Schema != Schema {
-		return nil, fmt.Errorf("schema %d, this mqlab reads %d", version.Schema, Schema)
+	if version.Schema < 1 || version.Schema > Schema {
+		return nil, fmt.Errorf("schema %d, this mqlab reads 1 to %d", version.Schema, Schema)
 	}
 	// A key that this version does not know may hold evidence, so the judge must not ignore it.
 	h, in := &History{}, json.NewDecoder(bytes.NewReader(b))
@@ -75,6 +75,7 @@ func Parse(b []byte) (*History, error) {
 	if err := errors.Join(h.checkCourse(), h.checkTrials(), h.checkMessages(), h.checkLooks()); err != nil {
 		return nil, err
 	}
+	h.Upgrade()
 	return h, nil
 }
 

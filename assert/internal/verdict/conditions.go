@@ -11,23 +11,37 @@ import (
 
 // This file decides which failures count for the verdict.
 
-// excuse says whether a cause is only a warning, and which flag or which condition makes it one.
-func (v *view) excuse(fault string, c *cause, condition string) (warning bool, flag, shownCondition string) {
-	if c.word == eventRepeated.word && v.eventsMayRepeat() {
-		return true, "", ""
-	}
-	if condition == "" {
-		flag = v.tolerates(fault, c.outcome)
-		if c == invariantBroken && flag != "--accept" { // --allow covers a breach only as the result of a failure that it allows
-			return false, "", ""
-		}
-		return flag != "", flag, ""
-	}
-	if !c.outcome.Failed() {
-		return true, "", ""
-	}
-	return true, "", condition
+// condition is a fact about a deployment under which a failure does not occur. The zero value means that there is none.
+type condition struct {
+	assumption history.Assumption
+	text       string // completes "safe only if"
 }
+
+// excuse says whether the failure of a finding counts. Harmed work does, unless the user has assumed its condition, or
+// tolerates it.
+func (v *view) excuse(f *evidence.Finding, c *cause, under condition) {
+	f.Warning, f.Tolerated, f.Condition, f.Assumable = false, "", "", nil
+	switch hasCondition := under.text != ""; {
+	case c.word == eventRepeated.word && v.eventsMayRepeat():
+		f.Warning = true
+	case hasCondition && !c.outcome.Failed():
+		f.Warning = true
+	case hasCondition && (!c.harmsWork() || v.Setup.Choice.Assumes(under.assumption, &v.Profile)):
+		f.Warning, f.Condition = true, under.text
+	default:
+		f.Tolerated = v.tolerates(f.Fault, c.outcome)
+		if c == invariantBroken && f.Tolerated != "--accept" { // --allow covers a breach only as the result of a failure that it allows
+			f.Tolerated = ""
+		}
+		f.Warning = f.Tolerated != ""
+		if hasCondition && !f.Warning {
+			f.Assumable = &evidence.Assumable{Name: string(under.assumption), Condition: under.text}
+		}
+	}
+}
+
+// harmsWork reports whether work is lost, repeated or out of order. The messages of a stuck program are still there.
+func (c *cause) harmsWork() bool { return tolerable(c.outcome) && c.word != bookkeeping.word }
 
 func (v *view) eventsMayRepeat() bool {
 	areTheWork := v.Setup.CountsEvents() || v.State.OnlyEvents
@@ -56,27 +70,27 @@ func (v *view) tolerates(fault string, o evidence.Outcome) string {
 	return v.Setup.Choice.Tolerates(fault, o)
 }
 
-// conditionOf returns the condition under which a trial's failure does not occur, or "" if the
-// failure counts for the verdict.
-func (v *view) conditionOf(t *history.Trial, c *cause) string {
-	kind, choice := t.FaultKind(), &v.Setup.Choice
+// conditionOf returns the condition under which a trial's failure does not occur.
+func (v *view) conditionOf(t *history.Trial, c *cause) condition {
+	kind, choice := t.FaultKind(), v.Setup.Choice
+	if c.harmsWork() && !choice.Insists(kind.Hazard) { // the finding then offers this assumption too
+		choice.Instances = 1
+	}
 	switch {
 	case v.Setup.Replay, !provoked(t), t.Unexcused != "", v.losesGoodMessage(kind, c):
-		return ""
 	case !choice.Counts(kind, &v.Profile):
-		return v.conditionOfKind(t, c)
+		return condition{history.AssumptionAgainst(kind), v.conditionOfKind(t, c)}
 	case choice.Insists(kind.Hazard):
-		return ""
 	case c.word == discarded.word && invitesRejection(t):
-		return "a dead-letter exchange leads rejected messages to a queue"
+		return condition{history.DeadLetter, "a dead-letter exchange leads rejected messages to a queue"}
 	case c.word == givenUp.word:
-		return "the queue keeps a failed job in a failed set or a dead-letter queue"
+		return condition{history.DeadLetter, "the queue keeps a failed job in a failed set or a dead-letter queue"}
 	}
-	return ""
+	return condition{}
 }
 
 // losesGoodMessage reports whether a bad message has taken another with it. A user can decide to live with the bad
-// message's own fate, but no good message may depend on its neighbours. A test in place keeps that a condition.
+// message's own fate, but no good message may depend on its neighbours. Without an experiment, that can still be assumed.
 func (v *view) losesGoodMessage(kind *fault.Kind, c *cause) bool {
 	hasBadMessage := kind.Hazard == fault.Poison || kind.Hazard == fault.Malformed
 	isGone := c.outcome == evidence.Lost && !c.mayBeKept

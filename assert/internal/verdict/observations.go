@@ -21,9 +21,12 @@ func observations(v *view, findings []finding) []finding {
 	if o.wants(fault.Effects) {
 		for _, i := range v.BySimplicity() {
 			// Under a condition of its own, a fault says nothing about the other deployments.
-			if v.Setup.Replay || v.Setup.Choice.Counts(v.Trials[i].FaultKind(), &v.Profile) {
-				o.view = v.at(i)
+			kind, choice := v.Trials[i].FaultKind(), &v.Setup.Choice
+			o.view = v.at(i)
+			if v.Setup.Replay || choice.CountsHarm(kind, &v.Profile) {
 				o.effects(i, findings[i])
+			}
+			if v.Setup.Replay || choice.Counts(kind, &v.Profile) {
 				o.bookkeeping(&v.Trials[i], findings[i])
 			}
 		}
@@ -56,16 +59,16 @@ func (o *observer) add(h fault.Hazard, observed evidence.Finding, d *diagnosis) 
 }
 
 // condition is conditionOf for an observation.
-func (o *observer) condition(h fault.Hazard, d *diagnosis) string {
+func (o *observer) condition(h fault.Hazard, d *diagnosis) condition {
 	switch {
 	case o.Setup.Choice.Insists(h):
-		return ""
+		return condition{}
 	case d.is(bookkeeping):
-		return "the data beside the work may differ"
+		return condition{history.Assumption(h), "the data beside the work may differ"}
 	case h == fault.Effects && o.Setup.ComparesState():
-		return ""
+		return condition{}
 	}
-	return h.Condition()
+	return condition{history.Assumption(h), h.Condition()}
 }
 
 // effects looks at the work outside the probes, for the messages that a trial has left in order.

@@ -93,5 +93,9 @@ func wouldCount(h *history.History, f *evidence.Finding) bool {
 	case f.Hazard == "", f.Reason == history.SharedTopic: // a group of crashes or of events
 		return true
 	}
-	return h.Setup.Choice.Counts(&fault.Kind{Hazard: fault.Hazard(f.Hazard)}, &h.Profile)
+	kind := &fault.Kind{Hazard: fault.Hazard(f.Hazard)}
+	if f.Reason == history.AlreadyStuck { // the verdict already has a condition that rules this hazard out
+		return h.Setup.Choice.Counts(kind, &h.Profile)
+	}
+	return h.Setup.Choice.CountsHarm(kind, &h.Profile)
 }

@@ -18,7 +18,8 @@ func TestSafeNeedsACompleteAccount(t *testing.T) {
 	}{
 		"a condition":         {finding: evidence.Finding{Hazard: "order", Outcome: evidence.Lost, Warning: true}, complete: true},
 		"an undecided one":    {finding: evidence.Finding{Hazard: "order", Outcome: evidence.Inconclusive, Warning: true}},
-		"an untried one":      {finding: untried("hang", "still open"), complete: true},
+		"an untried one":      {finding: untried("hang", "still open")},
+		"one that would hang": {finding: untried("hang", history.AlreadyStuck), complete: true},
 		"an untried error":    {finding: untried("errors", "mqlab cannot relay")},
 		"an impossible crash": {finding: untried("crash", history.OwnOffsets), complete: true},
 		"further crashes":     {finding: untried("", "--all tries every point")},

@@ -104,12 +104,12 @@ func (v *view) report(f *finding, t *history.Trial, d *diagnosis) {
 	v.reportUnder(v.conditionOf(t, d.cause), f, d)
 }
 
-// reportUnder is report with a given condition, which is empty if the diagnosis counts.
-func (v *view) reportUnder(condition string, f *finding, d *diagnosis) {
+// reportUnder is report with a given condition.
+func (v *view) reportUnder(under condition, f *finding, d *diagnosis) {
 	worse := *f
 	worse.Outcome, worse.Cause, worse.Reason, worse.About = d.outcome, d.word, d.sentence(), &d.about
 	worse.advice = advice{usual: d.advice, remedy: d.remedy, ignorable: d.ignorable}
-	worse.Warning, worse.Tolerated, worse.Condition = v.excuse(f.Fault, d.cause, condition)
+	v.excuse(&worse.Finding, d.cause, under)
 	worse.Probe = v.probeShowing(d.cause)
 	if Gravity(&worse.Finding) > Gravity(&f.Finding) {
 		*f = worse

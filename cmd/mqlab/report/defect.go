@@ -110,6 +110,8 @@ func (d Defect) urgency() int {
 	inUsersCode := func(f Defect) bool { return f.Stretch > 0 && !f.InLibrary }
 	switch {
 	case !d.Fails():
+		return 3
+	case d.Assumable != nil:
 		return 2
 	case d.InLibrary && !slices.ContainsFunc(d.faults(), inUsersCode):
 		return 1
@@ -117,16 +119,23 @@ func (d Defect) urgency() int {
 	return 0
 }
 
-// rank puts a failure before a condition, and a fault that shows its gap before one that does not.
+// rank puts a failure that no assumption rules out first, and a condition last. Among equals, a fault that shows its gap
+// comes before one that does not.
 func (d Defect) rank() (rank int) {
-	if !d.Fails() {
-		rank += 2
+	switch {
+	case !d.Fails():
+		rank = 4
+	case d.Assumable != nil:
+		rank = 2
 	}
 	if d.Gaps == nil {
 		rank++
 	}
 	return rank
 }
+
+// isConditional reports whether only some deployments can meet a fault.
+func (d Defect) isConditional() bool { return !d.Fails() || d.Assumable != nil }
 
 func (d Defect) faults() []Defect { return append([]Defect{d}, d.Others...) }
 
@@ -160,7 +169,7 @@ func (d Defect) sameAs(earlier Defect) bool {
 	sameRemedy := d.Advice != "" && d.Advice == earlier.Advice
 	sameOverwrite := d.Overwrite != "" && d.Overwrite == earlier.Overwrite
 	switch {
-	case sameRemedy && !d.Fails() && !earlier.Fails():
+	case sameRemedy && d.isConditional() && earlier.isConditional():
 		return true
 	case d.sharesGapWith(earlier), d.harmsLike(earlier), sameOverwrite:
 		return true

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -210,6 +211,9 @@ func (d Defect) Account() (lines []string) {
 	}
 	if d.Fails() {
 		add("To fix", d.advice())
+		for _, a := range d.assumables() {
+			add("Or --assume "+a.Name, "your deployment ensures that "+a.Condition)
+		}
 	} else {
 		for _, f := range d.faults() {
 			add("Safe only if", f.Condition)
@@ -220,10 +224,23 @@ func (d Defect) Account() (lines []string) {
 	return lines
 }
 
+// assumables returns the assumptions that together would make a defect a condition, or nil if none would.
+func (d Defect) assumables() (all []evidence.Assumable) {
+	for _, f := range d.faults() {
+		if !f.isConditional() {
+			return nil
+		}
+		if f.Assumable != nil {
+			all = append(all, *f.Assumable)
+		}
+	}
+	return all
+}
+
 // advice falls back on another fault with the same cause. The advice for another cause may not fit the steps shown.
 func (d Defect) advice() (advice string) {
 	for _, f := range d.faults() {
-		if f.Cause == d.Cause || !d.Fails() {
+		if f.Cause == d.Cause || d.isConditional() {
 			advice = cmp.Or(advice, f.Advice)
 		}
 	}

@@ -37,7 +37,7 @@ type Test struct {
 	Partial     bool            `json:"partial,omitempty" jsonschema:"something was left out, tolerated or not compared, so held means PASSED, not SAFE"`
 	Dry         bool            `json:"dry,omitempty" jsonschema:"only the baseline run was asked for"`
 	Hazards     []Hazard        `json:"hazards,omitempty" jsonschema:"the result for each event of production"`
-	Conditions  []string        `json:"conditions,omitempty" jsonschema:"the hazards with failures that do not count by default"`
+	Conditions  []string        `json:"conditions,omitempty" jsonschema:"the hazards with failures that are only conditions"`
 	Headline    string          `json:"headline,omitempty" jsonschema:"the summary without the verdict and its limits"`
 	LastLine    string          `json:"lastLine,omitempty" jsonschema:"the last line of the text, with at most 100 characters"`
 	Limits      []string        `json:"limits,omitempty" jsonschema:"the lines between the hazards and the last line"`

@@ -42,6 +42,7 @@ func openPart(d *report.Document) (part, error) {
 	if err := jsonsize.Unmarshal([]byte(about.Outline), h); err != nil {
 		return part{}, fmt.Errorf(`read "outline": %w`, err)
 	}
+	h.Upgrade()
 	l, err := labOf(h)
 	if err != nil {
 		return part{}, err
@@ -83,7 +84,7 @@ func (p part) settings() []facet {
 		{"the probes", queries(test.Probes())}, {"--invariant", queries(test.Invariants)},
 		{"--ignore", general(test.Ignore...)}, {"--ignore-events", general(test.IgnoreEvents...)},
 		{"--dry", c.Dry}, {"--all", c.All}, {"--fail-writes", c.FailWrites}, {"--stop", c.StopGroup},
-		{"--strict", set(c.Strict)}, {"--skip", set(c.Skip)}, {"--instances", c.Instances},
+		{"--strict", set(c.Strict)}, {"--assume", set(c.Assume)}, {"--skip", set(c.Skip)}, {"--instances", c.Instances},
 		{"--allow", set(c.Allow)}, {"--accept", set(c.Accept)},
 		{"--retry", test.Retry}, {"--ordered", test.Ordered}, {"--partitions", test.Partitions},
 		{"--stop-signal", test.StopSignal}, {"--stop-grace", test.StopGrace.Std()}, {"--real-time", test.RealTime},

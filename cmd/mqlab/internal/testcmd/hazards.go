@@ -19,11 +19,11 @@ import (
 
 // hazardFlags describe the deployment of the tested program.
 type hazardFlags struct {
-	strict, skip, ignored []string
-	partitions            int
-	ordered               bool
-	signal                string
-	grace                 time.Duration
+	strict, assume, skip, ignored []string
+	partitions                    int
+	ordered                       bool
+	signal                        string
+	grace                         time.Duration
 }
 
 const (
@@ -43,6 +43,9 @@ func (h *hazardFlags) bindHazards(s *pflag.FlagSet, c *history.Choice) {
 	s.StringSliceVar(&h.strict, "strict", nil,
 		"make the conditions of all `HAZARDS` count as failures, or of some, as in --strict=resend,malformed")
 	s.Lookup("strict").NoOptDefVal = allHazards
+	s.StringSliceVar(&h.assume, "assume", nil,
+		"your deployment rules out the failures under these `NAMES`, so they are only conditions; a finding prints the name that applies: "+
+			strings.Join(assumptionNames(), ", "))
 	s.StringSliceVar(&h.skip, "skip", nil, "leave `HAZARDS` out: "+strings.Join(hazardNames(), ", "))
 	s.IntVar(&c.Instances, "instances", 0,
 		"how many instances run in production; with `N` = 1, a failure that needs two instances is a condition")
@@ -57,10 +60,38 @@ func (h *hazardFlags) bindHazards(s *pflag.FlagSet, c *history.Choice) {
 		"the time between the stop signal and SIGKILL (default: 10s, or the service's stop_grace_period)")
 }
 
+func assumptionNames() (names []string) {
+	for _, a := range history.Assumptions() {
+		names = append(names, string(a))
+	}
+	return names
+}
+
+// namesIn takes a list apart, whether commas or spaces separate its names.
+func namesIn(words []string) []string {
+	return strings.Fields(strings.ReplaceAll(strings.ToLower(strings.Join(words, " ")), ",", " "))
+}
+
+// readAssumptions reads the value of --assume.
+func readAssumptions(words []string) (all []history.Assumption, err error) {
+	for _, word := range namesIn(words) {
+		switch {
+		case slices.Contains(assumptionNames(), word):
+			all = append(all, history.Assumption(word))
+		case word == string(fault.Errors):
+			return nil, exit.Usagef("--assume: every deployment meets errors; you can assume only %s or %s", history.DeadLetter, history.ShortOutage)
+		case slices.Contains(hazardNames(), word):
+			return nil, exit.Usagef("--assume: every deployment meets the hazard %s; --accept tolerates a known failure", word)
+		default:
+			return nil, exit.Usagef("--assume: there is no assumption %q%s", word, source.Nearest(word, assumptionNames()))
+		}
+	}
+	return all, nil
+}
+
 // readHazards reads the value of a flag. mqlab.yaml may say true or false instead of a list.
 func readHazards(flag string, words []string) (hazards []fault.Hazard, err error) {
-	list := strings.ReplaceAll(strings.ToLower(strings.Join(words, " ")), ",", " ")
-	for word := range strings.FieldsSeq(list) {
+	for _, word := range namesIn(words) {
 		switch {
 		case flag == "strict" && (word == allHazards || word == "true"):
 			hazards = fault.Hazards()
@@ -77,6 +108,9 @@ func readHazards(flag string, words []string) (hazards []fault.Hazard, err error
 // readDeployment checks the flags of the deployment, and reads their lists of hazards.
 func (f *testFlags) readDeployment() (err error) {
 	if f.Strict, err = readHazards("strict", f.strict); err != nil {
+		return err
+	}
+	if f.Assume, err = readAssumptions(f.assume); err != nil {
 		return err
 	}
 	if f.Skip, err = readHazards("skip", f.skip); err != nil {

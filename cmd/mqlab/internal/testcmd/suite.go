@@ -43,7 +43,7 @@ func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
 	}
 	tests = slices.DeleteFunc(tests, func(f *testFlags) bool { return s.names != nil && !slices.Contains(s.names, f.name) })
 	return report.Take(&s.shard, tests, func(f *testFlags) string {
-		return fmt.Sprint(f.name, f.Dry, f.All, f.FailWrites, f.Only) + strings.Join(slices.Concat(f.strict, f.skip), " ")
+		return fmt.Sprint(f.name, f.Dry, f.All, f.FailWrites, f.Only) + strings.Join(slices.Concat(f.strict, f.assume, f.skip), " ")
 	}), nil
 }
 

@@ -28,7 +28,7 @@ func allFlags() []flagGroup {
 		{"The program and its servers", "sandbox broker env server copy setup mock reach compose compose-file image login"},
 		{"What to check", "invariant event ordered idempotency-key ignore ignore-events"},
 		{"Mainly for a test without --sandbox", "probe disposable"},
-		{"Your deployment", "instances stop stop-signal stop-grace"},
+		{"Your deployment", "assume instances stop stop-signal stop-grace"},
 		{"Which faults run", "dry all fail-writes only skip fail-fast budget split"},
 		{"Which failures count", "strict allow accept require-safe"},
 		{"Time", "parallel timeout wait settle outage real-time no-quick-start"},
@@ -74,8 +74,9 @@ With --send and --server, and without --queue or --topic, test takes the worker 
 the hazards. The clocks of the worker and of the servers skip the wait for a lease.
 
 Each fault belongs to a hazard: crash, shutdown, connection, errors, instances, slow, workers, resend,
-order, malformed, poison, hang, effects or broker. A failure that only some deployments can meet is a
-condition of SAFE. A condition leaves the exit code at 0, unless --strict names its hazard.
+order, malformed, poison, hang, effects or broker. A fault that loses or repeats work is NOT SAFE. If
+your deployment rules its hazard out, say so with --assume, and the failure becomes a condition of SAFE.
+A program that a bad message only blocks gets a condition too. --strict makes conditions fail the test.
 
 Without --sandbox, the program uses its own databases, and the test's rows stay there. Each fault gets new
 messages, so they need {n}. --probe then says where their work is.

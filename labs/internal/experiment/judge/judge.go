@@ -153,7 +153,7 @@ func (j *Judge) History(faults ...Finding) *history.History {
 			m.Trial = i
 			h.Messages = append(h.Messages, m)
 		}
-		if h.Setup.Choice.Counts(f.Trial.FaultKind(), &h.Profile) {
+		if h.Setup.Choice.CountsHarm(f.Trial.FaultKind(), &h.Profile) {
 			h.State.Gaps = WithGaps(h.State.Gaps, f.Gaps)
 		}
 	}
