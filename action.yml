@@ -8,7 +8,7 @@ inputs:
     description: Further arguments of mqlab test, such as --shard 1/4 or --split 1/3.
     default: ""
   require-safe:
-    description: With true, the job also fails if a test is only PASSED. For a split test, the job that merges fails.
+    description: With true, the job fails for any PASSED, even if flags have chosen its omissions. For a split test, the job that merges fails.
     default: "false"
   merge:
     description: Runs no test, and merges the reports of the artifacts that match this pattern, such as mqlab-part-*.

@@ -57,22 +57,22 @@ type Test struct {
 func (t *Test) Probes() []string { return slices.Concat([]string{t.Probe}, t.MoreProbes, t.Events) }
 
 // Ignores reports whether the data for an exchange, a queue, a topic, a file or a server may go missing.
-func (t *Test) Ignores(destination string) bool { return matchesAny(t.IgnoreEvents, destination) }
+func (t *Test) Ignores(destination string) bool { return MatchesAny(t.IgnoreEvents, destination) }
 
 // Exempts reports whether a table, or TABLE.COLUMN, may differ after a fault. A column includes its fields, and a
 // folder includes its files.
 func (t *Test) Exempts(place string) bool {
 	return slices.ContainsFunc(t.Ignore, func(pattern string) bool {
 		pattern = strings.ToLower(strings.TrimSuffix(strings.TrimSpace(pattern), "/"))
-		return matchesAny([]string{pattern, pattern + ".*", pattern + "/*"}, strings.ToLower(place))
+		return MatchesAny([]string{pattern, pattern + ".*", pattern + "/*"}, strings.ToLower(place))
 	})
 }
 
-func matchesAny(patterns []string, destination string) bool {
-	// Only * is special, and it matches a slash too. Every such pattern is valid.
+// MatchesAny reports whether a name fits one of some patterns. Only * is special, and it matches a slash too.
+func MatchesAny(patterns []string, name string) bool {
 	flat := strings.NewReplacer("/", "\x00", "[", `\[`, "?", `\?`, `\`, `\\`)
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		matches, _ := path.Match(flat.Replace(pattern), strings.ReplaceAll(destination, "/", "\x00"))
+		matches, _ := path.Match(flat.Replace(pattern), strings.ReplaceAll(name, "/", "\x00")) // every such pattern is valid
 		return matches
 	})
 }

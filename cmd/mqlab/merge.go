@@ -40,12 +40,14 @@ func (a *app) merge(files []string, f console.Reports, requireSafe bool) error {
 	all := &report.Document{Runs: []report.Run{}}
 	split := slices.ContainsFunc(slices.Concat(shards...), (*report.Document).Split)
 	for i, reports := range shards {
+		if requireSafe {
+			demandSafe(reports)
+		}
 		d, err := joinShard(fmt.Sprintf("shard %d/%d", i+1, len(shards)), reports, split, a.Page(f), a.Width())
 		if err != nil {
 			return exit.Usagef("%w", err)
 		}
 		if split && d.Test != nil && len(shards) == 1 {
-			a.RequireSafe(d, requireSafe)
 			return a.Finish(d, f)
 		}
 		all.Add(d)
@@ -59,8 +61,16 @@ func (a *app) merge(files []string, f console.Reports, requireSafe bool) error {
 	d := report.New(version, all.Exit, all.Runs)
 	d.Tests = all.Tests
 	d.Overview(a.Page(f)) //nolint:errcheck // a.Out records the error
-	a.RequireSafe(d, requireSafe)
 	return a.Finish(d, f)
+}
+
+// demandSafe treats some reports as if their tests had run with --require-safe.
+func demandSafe(reports []*report.Document) {
+	for _, d := range reports {
+		if d.RequireSafe() {
+			d.Exit = exit.Worst(d.Exit, exit.Inconclusive)
+		}
+	}
 }
 
 // joinShard returns the document of a shard.
@@ -107,7 +117,7 @@ func joinTests(reports []*report.Document, out io.Writer, screen report.Width) (
 
 // conclude prints a joined test, and returns it with its exit codes.
 func conclude(joined *report.Document, out io.Writer, screen report.Width) *report.Document {
-	d, complete := report.New(version, exit.CodeOf(joined.Test.Outcome), joined.Runs), true
+	d, complete := report.New(version, exit.CodeOf(joined.Test.Standing()), joined.Runs), true
 	d.Test = joined.Test
 	for i, r := range d.Runs {
 		if r.Report == nil {

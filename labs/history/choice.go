@@ -13,23 +13,25 @@ import (
 
 // Choice says which faults a test tries and which failures count.
 type Choice struct {
-	Dry        bool           `json:"dry,omitempty"`        // only the baseline run
-	DryByFile  bool           `json:"dryByFile,omitempty"`  // Dry is saved, so a pipeline would pass without any fault
-	All        bool           `json:"all,omitempty"`        // the rare faults too, and no limit on crash points
-	FailWrites bool           `json:"failWrites,omitempty"` // an error at every write
-	StopGroup  bool           `json:"stopGroup,omitempty"`  // the hazard workers counts for the verdict
-	Strict     []fault.Hazard `json:"strict,omitempty"`     // hazards whose conditions count as failures
-	Assume     []Assumption   `json:"assume,omitempty"`     // make some failures conditions
-	Skip       []fault.Hazard `json:"skip,omitempty"`       // hazards to leave out
-	Instances  int            `json:"instances,omitempty"`  // that run in production; 0 if unknown
-	Only       []string       `json:"only,omitempty"`       // parts of the names of the faults to try; empty means all
-	Allow      []string       `json:"allow,omitempty"`      // outcomes that count for no fault
-	Accept     []string       `json:"accept,omitempty"`     // known failures; see Known
-	FailFast   bool           `json:"failFast,omitempty"`   // end at the first confirmed failure
-	Budget     time.Duration  `json:"budget,omitempty"`     // bounds the whole test; 0 means no limit
-	Parallel   int            `json:"parallel,omitempty"`   // the experiments at once; 0 suits the machine
-	Part       Part           `json:"part,omitzero"`
-	Code       []string       `json:"code,omitempty"` // the folders and packages of the user's code
+	Dry         bool           `json:"dry,omitempty"`         // only the baseline run
+	DryByFile   bool           `json:"dryByFile,omitempty"`   // Dry is saved, so a pipeline would pass without any fault
+	All         bool           `json:"all,omitempty"`         // the rare faults too, and no limit on crash points
+	FailWrites  bool           `json:"failWrites,omitempty"`  // an error at every write
+	StopGroup   bool           `json:"stopGroup,omitempty"`   // the hazard workers counts for the verdict
+	Strict      []fault.Hazard `json:"strict,omitempty"`      // hazards whose conditions count as failures
+	Assume      []Assumption   `json:"assume,omitempty"`      // make some failures conditions
+	Skip        []fault.Hazard `json:"skip,omitempty"`        // hazards to leave out
+	Instances   int            `json:"instances,omitempty"`   // that run in production; 0 if unknown
+	Only        []string       `json:"only,omitempty"`        // parts of the names of the faults to try; empty means all
+	Allow       []string       `json:"allow,omitempty"`       // outcomes that count for no fault
+	Accept      []string       `json:"accept,omitempty"`      // known failures; see Known
+	Waive       []string       `json:"waive,omitempty"`       // patterns for the omissions that the user accepts
+	RequireSafe bool           `json:"requireSafe,omitempty"` // no omission is accepted
+	FailFast    bool           `json:"failFast,omitempty"`    // end at the first confirmed failure
+	Budget      time.Duration  `json:"budget,omitempty"`      // bounds the whole test; 0 means no limit
+	Parallel    int            `json:"parallel,omitempty"`    // the experiments at once; 0 suits the machine
+	Part        Part           `json:"part,omitzero"`
+	Code        []string       `json:"code,omitempty"` // the folders and packages of the user's code
 }
 
 // Part is a share of the faults of a test. The zero value is the whole test.
@@ -92,7 +94,12 @@ func Tolerable() []evidence.Outcome {
 
 // Known returns the line that accepts a failure.
 func Known(name string, o evidence.Outcome) string {
-	return string(o) + ": " + strings.Join(strings.Fields(source.Printable(name, ' ')), " ")
+	return string(o) + ": " + Spaced(name)
+}
+
+// Spaced returns a name as it stands in a line that the user copies: with single spaces, and without control characters.
+func Spaced(name string) string {
+	return strings.Join(strings.Fields(source.Printable(name, ' ')), " ")
 }
 
 // ReadKnown reads a file with a line "OUTCOME: FAULT" for each known failure.

@@ -33,6 +33,8 @@ type Gap struct {
 	Unread bool `json:"unread,omitempty"`
 	Counts bool `json:"counts,omitempty"` // a difference there would have counted for the verdict
 	Probed bool `json:"probed,omitempty"` // a probe reads the place instead
+	// Reached is set if the place is a server of --reach, which no run can restore.
+	Reached bool `json:"reached,omitempty"`
 	// Differs is set if the faults have changed the place, and mqlab cannot tell whether that is harmful.
 	Differs bool `json:"differs,omitempty"`
 	// Work is set if the place holds the work of a message, so that only a probe can replace its comparison.

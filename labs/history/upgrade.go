@@ -15,4 +15,5 @@ func (h *History) Upgrade() {
 	h.Schema, h.Setup.Choice.Assume = Schema, slices.DeleteFunc(Assumptions(), func(a Assumption) bool {
 		return a == Assumption(fault.Instances) && h.Profile.UsesServer()
 	})
+	h.Setup.Choice.Waive = []string{"*"} // it also let PASSED exit with 0
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -13,27 +14,49 @@ import (
 // verdict PASSED.
 type Omissions struct {
 	Chosen     bool     // the user's flags have left faults out, or have tolerated failures
+	Reached    []string // the servers of --reach that get work, and that only a probe reads; that is a choice too
 	OneWorld   bool     // no fault was compared with a run without it
 	Uncompared []string // the places that a message changes, and that mqlab could not compare
 	Different  []string // the places that differ after the faults, without counting as a failure
 	Undecided  []string // the faults after which a message's fate is unknown
 	Untried    []string // the faults that would count and apply to the program
 	Missed     []string // the units of work at which no crash or no error has struck
+
+	// Unaccepted names each omission that the user has not chosen, as --waive takes it.
+	Unaccepted []string
 }
 
 // None reports whether the account is complete.
 func (o Omissions) None() bool {
-	return !o.Chosen && !o.OneWorld && len(slices.Concat(o.Uncompared, o.Different, o.Undecided, o.Untried, o.Missed)) == 0
+	return !o.Chosen && !o.OneWorld && len(slices.Concat(o.Reached, o.Uncompared, o.Different, o.Undecided, o.Untried, o.Missed)) == 0
 }
 
 // OmissionsOf decides between SAFE and PASSED. It reads no trial, so it also suits the merged parts of a test.
 func OmissionsOf(h *history.History, findings []evidence.Finding) Omissions {
-	o := Omissions{Chosen: leavesOut(h), OneWorld: h.State.OneWorld, Missed: h.Course.Untried}
+	o := Omissions{Chosen: leavesOut(h), OneWorld: h.State.OneWorld}
+	unchosen := func(name string) {
+		if name = history.Spaced(name); !labs.MatchesAny(h.Setup.Choice.Waive, name) {
+			o.Unaccepted = with(o.Unaccepted, name)
+		}
+	}
+	add := func(list *[]string, kind, item string) {
+		*list = with(*list, item)
+		unchosen(kind + ": " + item)
+	}
+	if o.OneWorld {
+		unchosen("no reference")
+	}
+	for _, unit := range h.Course.Untried {
+		add(&o.Missed, "missed", unit)
+	}
 	for _, gap := range h.State.Gaps {
-		if gap.Differs {
-			o.Different = with(o.Different, gap.Place)
-		} else if !gap.Probed {
-			o.Uncompared = with(o.Uncompared, gap.Place)
+		switch {
+		case gap.Differs:
+			add(&o.Different, "different", gap.Place)
+		case !gap.Probed:
+			add(&o.Uncompared, "not compared", gap.Place)
+		case gap.Reached:
+			o.Reached = with(o.Reached, gap.Place)
 		}
 	}
 	for _, f := range findings {
@@ -41,11 +64,15 @@ func OmissionsOf(h *history.History, findings []evidence.Finding) Omissions {
 		case f.Tolerated != "":
 			o.Chosen = true
 		case place != "":
-			o.Different = with(o.Different, place)
+			add(&o.Different, "different", place)
 		case f.Outcome == evidence.Inconclusive:
-			o.Undecided = with(o.Undecided, f.Fault)
-		case f.Outcome == evidence.NotTried && wouldCount(h, &f):
+			add(&o.Undecided, "undecided", f.Fault)
+		case f.Outcome != evidence.NotTried, !wouldCount(h, &f):
+		case f.Reason == history.NeedsMessages:
 			o.Untried = with(o.Untried, f.Fault)
+			unchosen("more messages")
+		default:
+			add(&o.Untried, "not tried", f.Fault)
 		}
 	}
 	return o

@@ -12,6 +12,8 @@ import (
 const (
 	topicLeftOut     = "Faults left out"
 	topicTolerated   = "Failures tolerated"
+	topicOneWorld    = "No reference"
+	topicReached     = "Work on a reached server"
 	topicMessages    = "More messages needed"
 	topicUncompared  = "Not compared"
 	topicUnseenStep  = "Step not visible"
@@ -70,6 +72,8 @@ func whyPassed(h *history.History, findings []evidence.Finding) (topics []string
 		}
 	}
 	add(leavesOut(h), topicLeftOut)
+	add(o.OneWorld, topicOneWorld)
+	add(o.Reached != nil, topicReached)
 	for _, f := range findings {
 		add(f.Tolerated != "", topicTolerated)
 		if f.Outcome == evidence.NotTried && slices.Contains(o.Untried, f.Fault) {

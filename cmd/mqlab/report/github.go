@@ -64,7 +64,7 @@ type annotation struct {
 
 // annotationsOf returns an annotation at the line of each failure. The others share one at the test.
 func (d *Document) annotationsOf(t Test, root string) (all []annotation) {
-	rest := []string{t.Summary}
+	rest := []string{t.explained()}
 	for _, defect := range d.Defects(t.Name) {
 		switch p := defect.quotedPlace(); {
 		case !defect.Fails():
@@ -75,8 +75,8 @@ func (d *Document) annotationsOf(t Test, root string) (all []annotation) {
 			rest = append(rest, defect.Lines()...)
 		}
 	}
-	if t.Outcome != assert.Held && (all == nil || len(rest) > 1) {
-		all = append(all, annotation{within(root, t.File), t.Line, fmt.Sprintf("%s: %s", t.Name, t.Outcome), strings.Join(rest, "\n")})
+	if t.Standing() != assert.Held && (all == nil || len(rest) > 1) {
+		all = append(all, annotation{within(root, t.File), t.Line, fmt.Sprintf("%s: %s", t.Name, t.Standing()), strings.Join(rest, "\n")})
 	}
 	return all
 }
@@ -167,7 +167,7 @@ func inProperty(s string) string {
 func (d *Document) Summary(w io.Writer) error {
 	var b strings.Builder
 	for _, t := range d.tests() {
-		fmt.Fprintf(&b, "\n**%s**: %s\n", cell(t.Name), escaped(t.Summary))
+		fmt.Fprintf(&b, "\n**%s**: %s\n", cell(t.Name), escaped(t.explained()))
 		if t.Hazards != nil {
 			b.WriteString("\n")
 		}

@@ -62,11 +62,17 @@ func (d *Document) JUnit(w io.Writer) error {
 		rounds[d.Runs[i].name()]++
 	}
 	for i := range d.Runs {
-		s := d.suite(&d.Runs[i], rounds[d.Runs[i].name()] > 1)
-		all.Suites = append(all.Suites, s)
+		all.Suites = append(all.Suites, d.suite(&d.Runs[i], rounds[d.Runs[i].name()] > 1))
+		seconds += d.Runs[i].Seconds
+	}
+	for _, t := range d.tests() {
+		if t.Objection() != nil {
+			all.Suites = append(all.Suites, objectionTo(t))
+		}
+	}
+	for _, s := range all.Suites {
 		all.Tests, all.Failures = all.Tests+s.Tests, all.Failures+s.Failures
 		all.Errors, all.Skipped = all.Errors+s.Errors, all.Skipped+s.Skipped
-		seconds += d.Runs[i].Seconds
 	}
 	all.Time = inSeconds(seconds)
 	if _, err := io.WriteString(w, xml.Header); err != nil {
@@ -79,6 +85,14 @@ func (d *Document) JUnit(w io.Writer) error {
 	}
 	_, err := io.WriteString(w, "\n")
 	return err
+}
+
+// objectionTo returns the suite of a test whose PASSED fails the job, although none of its faults has failed.
+func objectionTo(t Test) suite {
+	s := suite{Name: visible(t.Name), counts: counts{Time: inSeconds(0)}}
+	s.add(testCase{Name: "verdict", File: visible(t.File), Line: t.Line,
+		Error: &why{visible(t.Verdict()), string(assert.Inconclusive), visible(t.explained())}})
+	return s
 }
 
 func inSeconds(s float64) string { return fmt.Sprintf("%.3f", s) }

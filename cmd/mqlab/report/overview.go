@@ -35,9 +35,12 @@ func (d *Document) Overview(w io.Writer) error {
 		if t.Dry && t.Outcome == assert.Held { // nothing has passed without a fault
 			count[assert.Skipped]++
 		} else {
-			count[t.Outcome]++
+			count[t.Standing()]++
 		}
 		line(t.Name, t.Verdict())
+		for _, objection := range t.Objection() {
+			b.WriteString(source.Printable("  "+objection, ' ') + "\n")
+		}
 	}
 	for _, r := range d.Runs {
 		if r.Test != "" {

@@ -29,7 +29,7 @@ func (d *Document) SARIF(w io.Writer, root string) error {
 		for _, defect := range d.Defects(t.Name) {
 			log.addDefect(t, defect)
 		}
-		log.noteDoubt(t.Outcome, t.Name+": "+t.Summary)
+		log.noteDoubt(t.Standing(), t.Name+": "+t.explained())
 	}
 	for _, l := range d.labs() {
 		if r := l.worst(); r.Test == "" {

@@ -152,7 +152,7 @@ func (d *Document) conclude(w io.Writer, lines []string, screen Width) error {
 	for _, limit := range d.Test.Limits {
 		lines = append(lines, screen.sentence(limit)...)
 	}
-	for _, line := range append(lines, d.Test.Verdict()) {
+	for _, line := range slices.Concat(lines, d.Test.Objection(), []string{d.Test.Verdict()}) {
 		if _, err := fmt.Fprintln(w, source.Printable(line, ' ')); err != nil {
 			return err
 		}

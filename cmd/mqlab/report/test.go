@@ -55,6 +55,7 @@ type Test struct {
 	Changes     []string        `json:"changes,omitempty" jsonschema:"in the sandbox: the places that a message changes"`
 	Skipped     float64         `json:"skipped,omitempty" jsonschema:"the seconds of waited that were skipped"`
 	RequireSafe bool            `json:"requireSafe,omitempty" jsonschema:"set by --require-safe, so PASSED has the exit code 4"`
+	Waivers     []string        `json:"waivers,omitempty" jsonschema:"for PASSED: the omissions that no flag has accepted, each as --waive takes it; with any, the exit code is 4"`
 	Part        *Part           `json:"part,omitempty" jsonschema:"set by --split"`
 }
 
@@ -63,16 +64,6 @@ const NoVerdict = "NO VERDICT: "
 
 // Verdict returns the last line. The report of an earlier release has only the summary.
 func (t *Test) Verdict() string { return cmp.Or(t.LastLine, t.Summary) }
-
-// OnlyPassed returns the tests whose verdict is PASSED. A part of a split test and a dry run have no verdict of their own.
-func (d *Document) OnlyPassed() (tests []Test) {
-	for _, t := range d.tests() {
-		if isWhole := t.Part == nil && !t.Dry; isWhole && t.Outcome == assert.Held && t.Partial {
-			tests = append(tests, t)
-		}
-	}
-	return tests
-}
 
 // Work returns the path of a message, the background and the footprint as lines of text.
 func (t *Test) Work() []string {

@@ -85,7 +85,7 @@ func (p part) settings() []facet {
 		{"--ignore", general(test.Ignore...)}, {"--ignore-events", general(test.IgnoreEvents...)},
 		{"--dry", c.Dry}, {"--all", c.All}, {"--fail-writes", c.FailWrites}, {"--stop", c.StopGroup},
 		{"--strict", set(c.Strict)}, {"--assume", set(c.Assume)}, {"--skip", set(c.Skip)}, {"--instances", c.Instances},
-		{"--allow", set(c.Allow)}, {"--accept", set(c.Accept)},
+		{"--allow", set(c.Allow)}, {"--accept", set(c.Accept)}, {"--waive", set(c.Waive)},
 		{"--retry", test.Retry}, {"--ordered", test.Ordered}, {"--partitions", test.Partitions},
 		{"--stop-signal", test.StopSignal}, {"--stop-grace", test.StopGrace.Std()}, {"--real-time", test.RealTime},
 		{"--settle", sc.Settle.Std()}, {"--wait", test.Wait.Std()}, {"--outage", test.Outage.Std()},

@@ -111,7 +111,10 @@ func (t *Test) conclude(d *report.Document) {
 	s.add(doubt != "", "no verdict: %s", doubt)
 	topics := assert.Topics(t.History, t.Findings)
 	s.add(topics != nil, `what to do: see "%s" in docs/why-not-safe.md`, strings.Join(topics, `", "`))
-	d.Test.LastLine, d.Test.Limits = verdict+result, s
+	d.Test.LastLine, d.Test.Limits, d.Test.Waivers = verdict+result, s, nil
+	if d.Test.Outcome == assert.Held && d.Test.Part == nil {
+		d.Test.Waivers = assert.OmissionsOf(t.History, t.Findings).Unaccepted
+	}
 	t.qualify(d.Test)
 }
 
@@ -247,6 +250,7 @@ func (t *Test) openPlaces() (s sentences) {
 	s.list("work that a fault has missed", open.Missed)
 	if outcome == assert.Held {
 		s.add(open.OneWorld, "no fault was compared with a run without it")
+		s.list("checked only by the probes", open.Reached)
 		s.list("not compared", open.Uncompared)
 		s.list("different after the faults", open.Different)
 		s.list("undecided", briefly(open.Undecided))

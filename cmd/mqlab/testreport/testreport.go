@@ -146,6 +146,7 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Notes:       t.Notes(),
 		Guesses:     guesses(&h.Profile),
 		Part:        t.part(),
+		RequireSafe: h.Setup.Choice.RequireSafe,
 	}
 	unfinished := h.Course.Interrupted && h.Course.Stage == history.Baseline
 	if p := &h.Profile; !t.BaselineFailed() && !unfinished && p.Traced() {
@@ -154,6 +155,7 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 	if t.conclude(d); next != "" && next != reproduce { // each defect has that command
 		d.Test.Limits = append(d.Test.Limits, strings.TrimPrefix(next, ". ")+path)
 	}
+	d.Exit = exit(d.Test.Standing())
 	for _, p := range h.Path {
 		d.Test.Path = append(d.Test.Path, report.Point{Name: p.Name, Run: p.Trial})
 	}

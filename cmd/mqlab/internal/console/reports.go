@@ -14,7 +14,6 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Reports names the files that receive the verdicts in addition to the text output.
@@ -108,16 +107,6 @@ func (c *Console) Finish(d *report.Document, f Reports) error {
 		return nil
 	}
 	return exit.With(d.Exit, nil)
-}
-
-// RequireSafe raises the exit code for each test that is only PASSED, and has asked for SAFE. With ofAll, each has.
-func (c *Console) RequireSafe(d *report.Document, ofAll bool) {
-	for _, t := range d.OnlyPassed() {
-		if t.RequireSafe || ofAll {
-			d.Exit = exit.Worst(d.Exit, exit.Inconclusive)
-			c.Say("mqlab: --require-safe is set, and %s is only PASSED", source.Printable(t.Name, ' '))
-		}
-	}
 }
 
 // WriteReport writes a report to a file or to standard output, unless file is empty.

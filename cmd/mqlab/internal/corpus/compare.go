@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
@@ -67,7 +68,7 @@ func resultOf(verdict string, d *report.Document) result {
 	}
 	if t != nil {
 		r.conditions, r.starts, r.defects = t.Conditions, t.Starts, defectsOf(d, t.Name)
-		if verdict == safe {
+		if t.Outcome == assert.Held && verdict != tooSlow { // the exit code of PASSED depends on the flags
 			r.verdict = report.Passing(t.Partial || t.Dry)
 		}
 	}

@@ -84,10 +84,10 @@ func (a *Tester) prepare(ctx context.Context, f *testFlags, flags *pflag.FlagSet
 // testExitHelp describes the exit codes in the words of a test.
 func testExitHelp() string {
 	words := map[int]string{
-		exit.Held:         "SAFE or PASSED, perhaps with conditions; or the baseline run of --dry has passed",
+		exit.Held:         "SAFE, perhaps with conditions; PASSED, if flags have chosen each omission; or --dry has worked",
 		exit.Violated:     "NOT SAFE",
 		exit.Usage:        "invalid usage or an invalid " + ConfigFile + ", or a flag is still to be chosen",
-		exit.Inconclusive: "INCONCLUSIVE: the test has proved nothing, for example because the baseline run failed; or PASSED with --require-safe",
+		exit.Inconclusive: "INCONCLUSIVE, for example because the baseline run failed; or any other PASSED",
 	}
 	return exit.Help(words)
 }

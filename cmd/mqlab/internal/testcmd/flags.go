@@ -46,12 +46,11 @@ type testFlags struct {
 	choices                     []compose.Choice
 	hazardFlags
 	requestFlags
-	verbose     bool
-	noLines     bool
-	requireSafe bool
-	split       report.Shard
-	began       time.Time         // the budget counts from here
-	bodies      map[string]string // the files of --message and --next, once they are read
+	verbose bool
+	noLines bool
+	split   report.Shard
+	began   time.Time         // the budget counts from here
+	bodies  map[string]string // the files of --message and --next, once they are read
 
 	name string
 	file string // the configuration file, if any
@@ -107,7 +106,8 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringArrayVar(&f.Only, "only", nil, "try only the faults whose names contain `TEXT`, such as 'before the ack'")
 	s.StringSliceVar(&f.Allow, "allow", nil, "do not count `OUTCOME` as a failure: duplicated, lost or reordered")
 	s.StringVar(&f.accept, "accept", "", "do not count the known failures in `FILE`, which has a line 'OUTCOME: FAULT' for each")
-	s.BoolVar(&f.requireSafe, "require-safe", false, "exit with 4 if the verdict is only PASSED; with --split, mqlab merge does")
+	s.StringArrayVar(&f.Waive, "waive", nil, "let PASSED exit with 0 despite `OMISSION`, as the test prints it, such as 'not compared: carts'; * matches any text")
+	s.BoolVar(&f.RequireSafe, "require-safe", false, "exit with 4 for any PASSED, even if flags have chosen its omissions; with --split, mqlab merge does")
 	s.BoolVar(&f.FailFast, "fail-fast", false, "begin no more faults after the first confirmed failure")
 	s.DurationVar(&f.Budget, "budget", 0, "end each test within this time, with a report; if faults are left, the best verdict is PASSED")
 	s.Var(&f.split, "split", "try only part `I/N` of the faults, such as 1/3; mqlab merge gives the verdict of the whole test; without --sandbox, each part needs its own queue and stores")
@@ -201,6 +201,11 @@ func (f *testFlags) readOptions() error {
 		f.Allow[i] = strings.Replace(strings.ToLower(strings.TrimSpace(outcome)), "doubled", "duplicated", 1)
 		if !slices.Contains(history.Tolerable(), evidence.Outcome(f.Allow[i])) {
 			return exit.Usagef("--allow must be duplicated, lost or reordered, not %q", outcome)
+		}
+	}
+	for i, omission := range f.Waive {
+		if f.Waive[i] = history.Spaced(omission); f.Waive[i] == "" { // perhaps an unset variable
+			return exit.Usagef("--waive is empty")
 		}
 	}
 	return f.readDeployment()

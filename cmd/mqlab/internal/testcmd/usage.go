@@ -30,7 +30,7 @@ func allFlags() []flagGroup {
 		{"Mainly for a test without --sandbox", "probe disposable"},
 		{"Your deployment", "assume instances stop stop-signal stop-grace"},
 		{"Which faults run", "dry all fail-writes only skip fail-fast budget split"},
-		{"Which failures count", "strict allow accept require-safe"},
+		{"Which failures count", "strict allow accept waive require-safe"},
 		{"Time", "parallel timeout wait settle outage real-time no-quick-start"},
 		{"Output", "verbose report json junit sarif code no-lines runs help-all"},
 		{"Saved tests", "config name shard"},
