@@ -44,6 +44,7 @@ type Finding struct {
 	Also        string     `json:"also,omitempty" jsonschema:"the reason for a loss beside a stuck program"`
 	Advice      string     `json:"advice,omitempty" jsonschema:"how to change the program"`
 	Probe       string     `json:"probe,omitempty" jsonschema:"the probe that shows the failure, if the test has several"`
+	Harmed      []string   `json:"harmed,omitempty" jsonschema:"for a failure that --accept can tolerate: the places that its line must name"`
 	Messages    []Handled  `json:"messages,omitempty"`
 	Lab         string     `json:"lab,omitempty" jsonschema:"the file that repeats the fault"`
 	About       *About     `json:"about,omitempty" jsonschema:"what the reason names, as data"`

@@ -6,9 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
-	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Choice says which faults a test tries and which failures count.
@@ -73,49 +71,4 @@ func (c *Choice) Counts(kind *fault.Kind, p *Profile) bool {
 // Selects reports whether the user wants a fault.
 func (c *Choice) Selects(name string) bool {
 	return len(c.Only) == 0 || slices.ContainsFunc(c.Only, func(part string) bool { return Names(part, name) })
-}
-
-// Tolerates returns the flag by which a fault's outcome does not count, or "".
-func (c *Choice) Tolerates(name string, o evidence.Outcome) string {
-	switch {
-	case slices.Contains(c.Allow, string(o)):
-		return "--allow"
-	case slices.Contains(c.Accept, Known(name, o)), slices.Contains(c.Accept, Known(withSIGTERM(name), o)):
-		return "--accept"
-	}
-	return ""
-}
-
-// Tolerable lists the outcomes that a user may allow or accept. A stuck program is not among
-// them, because it keeps all later faults from being tried.
-func Tolerable() []evidence.Outcome {
-	return []evidence.Outcome{evidence.Duplicated, evidence.Lost, evidence.Reordered}
-}
-
-// Known returns the line that accepts a failure.
-func Known(name string, o evidence.Outcome) string {
-	return string(o) + ": " + Spaced(name)
-}
-
-// Spaced returns a name as it stands in a line that the user copies: with single spaces, and without control characters.
-func Spaced(name string) string {
-	return strings.Join(strings.Fields(source.Printable(name, ' ')), " ")
-}
-
-// ReadKnown reads a file with a line "OUTCOME: FAULT" for each known failure.
-func ReadKnown(f source.File) (known []string, err error) {
-	wrong := source.Mistakes{File: f}
-	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(f.Text, "\ufeff"))
-	for i, line := range strings.Split(text, "\n") {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
-			continue
-		}
-		word, name, _ := strings.Cut(line, ":")
-		outcome := evidence.Outcome(strings.ToLower(strings.TrimSpace(word)))
-		if name == "" || !slices.Contains(Tolerable(), outcome) {
-			wrong.At(source.Place{Line: i + 1, Col: 1}, `expected "duplicated: FAULT" or "lost: FAULT", in UTF-8`)
-		}
-		known = append(known, Known(name, outcome))
-	}
-	return known, wrong.Err()
 }

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -12,31 +13,30 @@ import (
 // faults, and the file must still pass.
 
 // sameDefect returns the failures that show an accepted defect: they have its outcome, in its places, between its units.
-func sameDefect(views []*view, findings []finding) (lines []string) {
+func sameDefect(h *history.History, findings []finding) (lines []string) {
 	for i, f := range findings {
 		acceptable := f.Fails() && tolerable(f.Outcome)
-		if acceptable && showsAcceptedDefect(views, findings, i) {
+		if acceptable && showsAcceptedDefect(h, findings, i) {
 			lines = append(lines, history.Known(f.Fault, f.Outcome))
 		}
 	}
 	return lines
 }
 
-func showsAcceptedDefect(views []*view, findings []finding, trial int) bool {
-	h := views[0].History
-	t, outcome := &h.Trials[trial], findings[trial].Outcome
+func showsAcceptedDefect(h *history.History, findings []finding, trial int) bool {
+	t, outcome, places := &h.Trials[trial], findings[trial].Outcome, findings[trial].Harmed
 	if t.Peers == nil {
 		return false
 	}
-	if !isRace(t) && acceptedUntried(h, t.Peers, outcome) {
+	if !isRace(t) && acceptedUntried(h, t.Peers, outcome, places) {
 		return true
 	}
-	places := harmed(views, trial)
 	for i, known := range findings {
 		if known.Tolerated != "--accept" || known.Outcome != outcome {
 			continue
 		}
-		if standsFor(&h.Trials[i], t) && slices.Equal(harmed(views, i), places) {
+		isNew := func(place string) bool { return !slices.Contains(known.Harmed, place) }
+		if standsFor(&h.Trials[i], t) && !slices.ContainsFunc(places, isNew) {
 			return true
 		}
 	}
@@ -57,8 +57,8 @@ func hasFixedPlace(t *history.Trial) bool { return t.Fault.Messages <= 1 && t.Fa
 
 // acceptedUntried reports whether a line accepts one of some faults, and no such fault has struck that could show its
 // places. With --only, --split or --fail-fast it may never get its turn.
-func acceptedUntried(h *history.History, names []string, o evidence.Outcome) bool {
-	accepted := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return h.Setup.Choice.Tolerates(name, o) == "" })
+func acceptedUntried(h *history.History, names []string, o evidence.Outcome, places []string) bool {
+	accepted := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return h.Setup.Choice.Tolerates(name, o, places) == "" })
 	return len(accepted) > 0 && !slices.ContainsFunc(h.Trials, func(t history.Trial) bool {
 		own := append(t.Fault.Names(), t.Covers...)
 		return t.Struck() && slices.ContainsFunc(own, func(name string) bool { return slices.Contains(accepted, name) })
@@ -81,22 +81,47 @@ func isRace(t *history.Trial) bool {
 	return t.Overlapped
 }
 
-// harmed returns the probes, tables, totals and events in which a trial's messages are not as they should be.
-func harmed(views []*view, trial int) (places []string) {
+// harmedIn returns the tables, totals, events and probes that a trial has not left as they should be.
+func harmedIn(views []*view, trial int) (places []string) {
+	t := &views[0].Trials[trial]
+	differences := slices.Clone(t.Totals)
 	for _, v := range views {
+		v = v.at(trial)
 		for _, m := range v.affected(trial) {
-			if !v.diagnose(trial, m).harmful() {
-				continue
-			}
-			missing, _ := v.Profile.Events.Check(m)
-			places = append(places, v.name, missing)
-			for _, d := range m.Differences {
-				places = append(places, d.Place)
+			if v.diagnose(trial, m).harmful() {
+				places = append(places, v.harmedBeside(m)...)
+				differences = append(differences, m.Differences...)
 			}
 		}
+		if !v.compared {
+			continue
+		}
+		for _, m := range slices.Concat(v.earlier(), v.own[trial]) { // an experiment counts every difference
+			differences = append(differences, m.Differences...)
+		}
+		differences = append(differences, v.experiment.Further...)
 	}
-	for _, d := range views[0].Trials[trial].Totals {
+	for _, d := range differences {
 		places = append(places, d.Place)
 	}
+	if t.Breach != "" {
+		places = append(places, "an invariant")
+	}
 	return slices.Compact(slices.Sorted(slices.Values(places)))
+}
+
+// harmedBeside returns the places of a harmed message that have no difference: its probe, and a missing event.
+// A probe goes by its number, because its text may hold a password.
+func (v *view) harmedBeside(m *history.Message) (places []string) {
+	if missing, _ := v.checkEvents(m); missing != "" && !v.compared {
+		places = append(places, history.EventsTo+missing)
+	}
+	if v.readsState() || v.once(m) {
+		return places
+	}
+	number := v.probe + 1
+	if v.compared { // the comparison comes before the user's probes
+		number--
+	}
+	return append(places, fmt.Sprint("probe ", number))
 }

@@ -19,7 +19,7 @@ type condition struct {
 
 // excuse says whether the failure of a finding counts. Harmed work does, unless the user has assumed its condition, or
 // tolerates it.
-func (v *view) excuse(f *evidence.Finding, c *cause, under condition) {
+func (v *view) excuse(f *finding, c *cause, under condition) {
 	f.Warning, f.Tolerated, f.Condition, f.Assumable = false, "", "", nil
 	switch hasCondition := under.text != ""; {
 	case c.word == eventRepeated.word && v.eventsMayRepeat():
@@ -29,7 +29,7 @@ func (v *view) excuse(f *evidence.Finding, c *cause, under condition) {
 	case hasCondition && (!c.harmsWork() || v.Setup.Choice.Assumes(under.assumption, &v.Profile)):
 		f.Warning, f.Condition = true, under.text
 	default:
-		f.Tolerated = v.tolerates(f.Fault, c.outcome)
+		f.Tolerated = v.tolerates(f)
 		if c == invariantBroken && f.Tolerated != "--accept" { // --allow covers a breach only as the result of a failure that it allows
 			f.Tolerated = ""
 		}
@@ -50,24 +50,28 @@ func (v *view) eventsMayRepeat() bool {
 
 // tolerates returns the flag by which an outcome does not count. No failure is tolerated before
 // the first fault.
-func (v *view) tolerates(fault string, o evidence.Outcome) string {
-	if v.Course.Stage == history.Baseline {
+func (v *view) tolerates(f *finding) string {
+	choice := &v.Setup.Choice
+	switch {
+	case v.Course.Stage == history.Baseline:
 		return ""
+	case f.trial == noTrial: // the name of an observation has its place
+		return choice.Tolerates(f.Fault, f.Outcome, nil)
 	}
-	for i, t := range v.Trials {
-		if t.Fault.Name != fault {
-			continue
+	var places []string
+	if choice.Accept != nil {
+		places = v.harmed(f.trial)
+	}
+	t := &v.Trials[f.trial]
+	for _, name := range append(t.Fault.Names(), t.Covers...) {
+		if by := choice.Tolerates(name, f.Outcome, places); by != "" {
+			return by
 		}
-		for _, name := range append(t.Fault.Names(), t.Covers...) {
-			if by := v.Setup.Choice.Tolerates(name, o); by != "" {
-				return by
-			}
-			if o == evidence.Duplicated && v.wasCalledLoss(i) && v.Setup.Choice.Tolerates(name, evidence.Lost) == "--accept" {
-				return "--accept"
-			}
+		if f.Outcome == evidence.Duplicated && v.wasCalledLoss(f.trial) && choice.Tolerates(name, evidence.Lost, places) == "--accept" {
+			return "--accept"
 		}
 	}
-	return v.Setup.Choice.Tolerates(fault, o)
+	return ""
 }
 
 // conditionOf returns the condition under which a trial's failure does not occur.

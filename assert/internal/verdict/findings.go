@@ -11,7 +11,10 @@ import (
 type finding struct {
 	evidence.Finding
 	advice advice
+	trial  int // the index of its trial, or noTrial for an observation
 }
+
+const noTrial = -1
 
 func published(findings []finding) []evidence.Finding {
 	all := make([]evidence.Finding, len(findings))
@@ -27,7 +30,7 @@ func published(findings []finding) []evidence.Finding {
 func Findings(h *history.History) []evidence.Finding {
 	views := viewsOf(h)
 	findings := trialFindings(views)
-	if lines := sameDefect(views, findings); lines != nil { // an accepted failure may have hidden another one
+	if lines := sameDefect(h, findings); lines != nil { // an accepted failure may have hidden another one
 		lenient := *h
 		lenient.Setup.Choice.Accept = slices.Concat(h.Setup.Choice.Accept, lines)
 		views = viewsOf(&lenient)
@@ -67,6 +70,9 @@ func trialFindings(views []*view) []finding {
 			if f := v.finding(i); Gravity(&f.Finding) > Gravity(&findings[i].Finding) {
 				findings[i] = f
 			}
+		}
+		if f := &findings[i]; tolerable(f.Outcome) && (f.Fails() || f.Tolerated != "") {
+			f.Harmed = harmedIn(views, i)
 		}
 	}
 	return findings

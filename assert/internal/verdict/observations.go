@@ -51,7 +51,7 @@ func (o *observer) add(h fault.Hazard, observed evidence.Finding, d *diagnosis) 
 	if slices.ContainsFunc(o.found, func(earlier finding) bool { return earlier.Fault == observed.Fault }) {
 		return
 	}
-	f := finding{Finding: observed}
+	f := finding{Finding: observed, trial: noTrial}
 	f.Hazard, f.Outcome = string(h), evidence.Once
 	o.reportUnder(o.condition(h, d), &f, d)
 	f.Probe = ""

@@ -14,7 +14,7 @@ import (
 func (v *view) finding(i int) finding {
 	v = v.at(i)
 	t := &v.Trials[i]
-	f := finding{Finding: evidence.Finding{Fault: t.Fault.Name, Hazard: string(t.FaultKind().Hazard), Outcome: evidence.Once}}
+	f := finding{Finding: evidence.Finding{Fault: t.Fault.Name, Hazard: string(t.FaultKind().Hazard), Outcome: evidence.Once}, trial: i}
 	if t.Kind != "" {
 		f.Description = v.Profile.Describe(t.Fault)
 	}
@@ -109,7 +109,7 @@ func (v *view) reportUnder(under condition, f *finding, d *diagnosis) {
 	worse := *f
 	worse.Outcome, worse.Cause, worse.Reason, worse.About = d.outcome, d.word, d.sentence(), &d.about
 	worse.advice = advice{usual: d.advice, remedy: d.remedy, ignorable: d.ignorable}
-	v.excuse(&worse.Finding, d.cause, under)
+	v.excuse(&worse, d.cause, under)
 	worse.Probe = v.probeShowing(d.cause)
 	if Gravity(&worse.Finding) > Gravity(&f.Finding) {
 		*f = worse

@@ -15,6 +15,8 @@ type view struct {
 	times history.Counts   // at the last look
 	all   []history.Counts // the times of every probe
 
+	harmed func(trial int) []string // see harmedIn; the same for all probes
+
 	// compared is set if each trial is an experiment, which has been compared with a run without its fault.
 	// experiment is empty, except in the view that at returns for such a trial.
 	compared   bool
@@ -44,6 +46,7 @@ func viewsOf(h *history.History) (views []*view) {
 			probe:    probe,
 			times:    all[probe],
 			all:      all,
+			harmed:   func(trial int) []string { return harmedIn(views, trial) },
 			compared: h.Trials[0].Experiment != nil,
 			own:      own,
 			erased:   make([][]*history.Message, len(h.Trials)),

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -33,25 +32,62 @@ func (f *testFlags) readAccepted() error {
 	return err
 }
 
-// compareAccepted prints the lines that the file of --accept lacks or no longer needs.
+// compareAccepted prints the lines that the file of --accept lacks, no longer needs, or should make narrower.
 func (a *Tester) compareAccepted(f *testFlags, runs []report.Run) {
-	var fresh, fixed []string
+	if f.accept == "" {
+		return
+	}
+	var findings []*evidence.Finding
 	for _, r := range runs {
-		for _, outcome := range history.Tolerable() {
-			found := r.Report.Finding
-			line := history.Known(found.Fault, outcome)
-			if r.Outcome == assert.Violated && found.Outcome == outcome {
-				fresh = append(fresh, line)
-			}
-			if found.Outcome == evidence.Once && slices.Contains(f.Accept, line) {
-				fixed = append(fixed, line)
-			}
+		findings = append(findings, r.Report.Finding)
+	}
+	say := func(format string, lines []string) {
+		if lines != nil {
+			a.Say(format+":\n%s\n", f.accept, strings.Join(lines, "\n"))
 		}
 	}
-	if fresh != nil && f.accept != "" {
-		a.Say("These failures are not in %s:\n%s\n", f.accept, strings.Join(fresh, "\n"))
+	say("These failures are not in %s", missingLines(findings))
+	say("A line of %s without places also accepts new harm; replace such lines with these", narrowerLines(f.Accept, findings))
+	say("These failures did not occur; remove them from %s once they are fixed", unusedLines(f.Accept, findings))
+}
+
+func lineOf(f *evidence.Finding) string { return history.Known(f.Fault, f.Outcome, f.Harmed...) }
+
+func missingLines(findings []*evidence.Finding) (lines []string) {
+	for _, f := range findings {
+		if f.Fails() && slices.Contains(history.Tolerable(), f.Outcome) {
+			lines = append(lines, lineOf(f))
+		}
 	}
-	if fixed != nil {
-		a.Say("These failures did not occur; remove them from %s once they are fixed:\n%s\n", f.accept, strings.Join(fixed, "\n"))
+	return lines
+}
+
+// narrowerLines returns lines with places for the accepted failures, if the file has a line that lacks its places.
+func narrowerLines(accepted []string, findings []*evidence.Finding) (lines []string) {
+	isBroad := func(line string) bool {
+		needsNoPlace := slices.ContainsFunc(findings, func(f *evidence.Finding) bool { return lineOf(f) == line })
+		return history.FailureOf(line) == line && !needsNoPlace
 	}
+	if !slices.ContainsFunc(accepted, isBroad) {
+		return nil
+	}
+	for _, f := range findings {
+		if f.Tolerated == "--accept" && !slices.Contains(accepted, lineOf(f)) {
+			lines = append(lines, lineOf(f))
+		}
+	}
+	return lines
+}
+
+func unusedLines(accepted []string, findings []*evidence.Finding) (lines []string) {
+	for _, line := range accepted {
+		outcome, _, _ := strings.Cut(line, ":")
+		isHarmless := func(f *evidence.Finding) bool {
+			return f.Outcome == evidence.Once && history.Known(f.Fault, evidence.Outcome(outcome)) == history.FailureOf(line)
+		}
+		if slices.ContainsFunc(findings, isHarmless) {
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }

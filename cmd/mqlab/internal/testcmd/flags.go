@@ -105,7 +105,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 		"and for a broker with SCRAM (default: $"+products.EnvLogin+")")
 	s.StringArrayVar(&f.Only, "only", nil, "try only the faults whose names contain `TEXT`, such as 'before the ack'")
 	s.StringSliceVar(&f.Allow, "allow", nil, "do not count `OUTCOME` as a failure: duplicated, lost or reordered")
-	s.StringVar(&f.accept, "accept", "", "do not count the known failures in `FILE`, which has a line 'OUTCOME: FAULT' for each")
+	s.StringVar(&f.accept, "accept", "", "do not count the known failures in `FILE`, which has a line 'OUTCOME: FAULT; in PLACES' for each, as the test prints it")
 	s.StringArrayVar(&f.Waive, "waive", nil, "let PASSED exit with 0 despite `OMISSION`, as the test prints it, such as 'not compared: carts'; * matches any text")
 	s.BoolVar(&f.RequireSafe, "require-safe", false, "exit with 4 for any PASSED, even if flags have chosen its omissions; with --split, mqlab merge does")
 	s.BoolVar(&f.FailFast, "fail-fast", false, "begin no more faults after the first confirmed failure")
