@@ -39,8 +39,9 @@ type Origin struct {
 	Version  string       `json:"version"`  // as reported by the broker
 	Image    string       `json:"image,omitempty"`
 	Address  Address      `json:"address"`
-	Adopted  bool         `json:"adopted,omitempty"` // the broker was already running and outlives this run
-	Lacks    []Capability `json:"lacks,omitempty"`   // product features that this provider lacks
+	Adopted  bool         `json:"adopted,omitempty"`  // the broker was already running and outlives this run
+	Borrowed string       `json:"borrowed,omitempty"` // describes the part of the user's broker that a test has to itself
+	Lacks    []Capability `json:"lacks,omitempty"`    // product features that this provider lacks
 }
 
 // Simulated reports whether the broker is mqlab's simulated broker.

@@ -98,6 +98,10 @@ func PreferSimulated(r *brokers.Registry, cs []Choice) []Choice {
 	return slices.Concat(cs, general, []Choice{{want: Embedded}})
 }
 
+func withoutURLs(cs []Choice) []Choice {
+	return slices.DeleteFunc(slices.Clone(cs), func(c Choice) bool { return strings.Contains(c.want, "://") })
+}
+
 // Unused returns a product that has a URL in cs but is not among products, or "".
 func Unused(cs []Choice, products []string) string {
 	for _, c := range cs {

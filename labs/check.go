@@ -114,17 +114,15 @@ func (c *checker) generatedMessages() {
 	isBase64 := err == nil && sc.Message != ""
 	c.refuse(sc.Base64 && !isBase64, "$.base64", "base64 requires a `message` in Base64")
 	if generates {
-		lacks, advice := "the message has no %s in its body, key or headers", ""
+		lacks := "the message has no %s in its body, key or headers"
 		switch {
 		case sc.Request() != "":
 			lacks = "the request has no %s"
 		case sc.Jobs():
 			lacks = "the command of send has no %s"
-		case sc.mayBeFixed():
-			advice = "; with --sandbox, a single message is enough"
 		}
 		c.refuse(!HasPlaceholder(sc.Templates()) && sc.Supply() == 0,
-			"$.message", lacks+", so mqlab cannot tell the messages apart"+advice, Placeholder)
+			"$.message", lacks+", so mqlab cannot tell the messages apart", Placeholder)
 		c.refuse(len(sc.Messages) != sc.count(), "$.messages", "generated messages cannot be combined with fixtures")
 	}
 	validCount := sc.Count == 0 || generates && between(sc.Count, 1, maxGenerated)

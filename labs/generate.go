@@ -36,19 +36,13 @@ func (sc *Scenario) Templates() string {
 	return strings.Join(append([]string{sc.template(), sc.Request(), sc.Key}, sc.Headers...), " ")
 }
 
-// Supply returns how many different messages a test has, or 0 if it can make any number. A fixed message needs the
-// sandbox, where each fault finds the program without it.
+// Supply returns how many different messages a test has, or 0 if it can make any number. A fixed message needs
+// experiments, in which each fault finds the program without it.
 func (sc *Scenario) Supply() int {
-	switch {
-	case !sc.mayBeFixed(), !sc.Test.Sandbox, HasPlaceholder(sc.Templates()):
+	if sc.Way() != InExperiments || sc.Send != "" || HasPlaceholder(sc.Templates()) {
 		return 0
 	}
 	return max(1, len(sc.Test.Samples))
-}
-
-// mayBeFixed reports whether the sandbox would let a test do without a number in its message.
-func (sc *Scenario) mayBeFixed() bool {
-	return sc.Test != nil && !sc.Test.InContainer() && sc.Send == ""
 }
 
 // SetMessage sets the body of the messages. A binary body is encoded, because YAML holds only text.

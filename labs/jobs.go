@@ -1,6 +1,7 @@
 package labs
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"strconv"
@@ -11,6 +12,18 @@ import (
 func (sc *Scenario) Jobs() bool {
 	t := sc.Test
 	return t != nil && sc.Send != "" && sc.Destination.Name()+t.Request == "" && len(t.Servers)+len(t.Reach) > 0
+}
+
+// PrivateQueueAdvice is the next step for a job queue that lies outside the sandbox.
+const PrivateQueueAdvice = "replace that --reach with a private server, such as --server redis or --server 'PORT: COMMAND'"
+
+// CheckQueue refuses a job queue that can only be on a server of --reach. This is no part of a lab's check, because the
+// saved runs of such tests must still open.
+func (sc *Scenario) CheckQueue() error {
+	if sc.Jobs() && sc.Way() != InPlace && len(sc.Test.Servers) == 0 {
+		return errors.New("a job queue cannot be on a server of --reach, where the worker would take real jobs; " + PrivateQueueAdvice)
+	}
+	return nil
 }
 
 func (c *checker) jobs(t *Test) {

@@ -27,6 +27,12 @@ func numberAt(t time.Time) int64 {
 	return lowestNumber + distance(lowestNumber, ticks)
 }
 
+// WellBefore returns a number from which a test can count its messages without coming to a given one.
+func WellBefore(number int64) int64 {
+	const gap = 1_000_000
+	return lowestNumber + distance(lowestNumber, number-gap)
+}
+
 // distance returns how many steps lead from one number to another.
 func distance(from, to int64) int64 { return ((to-from)%numberCount + numberCount) % numberCount }
 

@@ -21,12 +21,15 @@ func HasPlaceholder(template string) bool {
 	return strings.Contains(template, Placeholder) || strings.Contains(template, UUIDPlaceholder)
 }
 
-// fill replaces the placeholders of a template. In a UUID only letters touch the number. The UUID
-// begins with a checksum, because logs often show only that part.
+// UUIDStart returns the first group of a message's UUID. That is a checksum of its number, because logs often show only
+// that part.
+func UUIDStart(number string) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(number))) }
+
+// fill replaces the placeholders of a template. In a UUID only letters touch the number.
 func fill(template, number string) string {
 	const lastGroup = 12
 	padding := strings.Repeat("a", max(0, lastGroup-len(number)))
-	id := fmt.Sprintf("%08x%s%s%s", crc32.ChecksumIEEE([]byte(number)), UUIDMiddle, padding, number)
+	id := UUIDStart(number) + UUIDMiddle + padding + number
 	return strings.NewReplacer(Placeholder, number, UUIDPlaceholder, id).Replace(template)
 }
 

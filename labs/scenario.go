@@ -249,10 +249,10 @@ const (
 // actNames lists all broker actions, process actions first.
 func actNames() []string { return append(texts(brokers.Acts()), Cut, Set, Rewind, Skip) }
 
-// OwnBroker reports whether the scenario needs a dedicated broker because a step acts on the
+// OwnBroker reports whether the scenario needs a dedicated broker, because it is a test, or because a step acts on the
 // broker's process or settings.
 func (sc *Scenario) OwnBroker() bool {
-	return sc.Way() != InPlace || sc.Test.restartsBroker() || slices.ContainsFunc(sc.Steps, func(s Step) bool {
+	return sc.Test != nil || slices.ContainsFunc(sc.Steps, func(s Step) bool {
 		return s.Broker == Set || slices.Contains(brokers.Acts(), brokers.Act(s.Broker))
 	})
 }

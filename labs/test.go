@@ -30,19 +30,19 @@ type Test struct {
 	Ignore        []string         `json:"ignore,omitempty" jsonschema:"the places that may differ after a fault, each TABLE or TABLE.COLUMN; * matches any text"`
 	Request       string           `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
 	Next          []Next           `json:"next,omitempty" jsonschema:"the later messages of a life cycle, in order; probes read its end"`
-	Samples       []message.Sample `json:"samples,omitempty" jsonschema:"instead of message: real messages, which are sent as they are; requires sandbox"`
+	Samples       []message.Sample `json:"samples,omitempty" jsonschema:"instead of message: real messages, which are sent as they are"`
 	Retry         bool             `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
 	Outage        source.Duration  `json:"outage,omitempty" jsonschema:"how long the destination of the events stays away, and the limit for a lasting failure if time cannot skip; default 15s"`
 	Mocks         []string         `json:"mocks,omitempty" jsonschema:"HTTP services and mail servers for which mqlab stands in, each HOST[:PORT][=FILE]; FILE has the body of the answers, or WireMock's mappings"`
 	KeyNames      []string         `json:"idempotency-keys,omitempty" jsonschema:"the headers, parameters or JSON fields in which HTTP services take an idempotency key, besides the usual ones"`
 	Servers       []string         `json:"servers,omitempty" jsonschema:"servers that run during the test, each redis, postgres, mysql, mongodb, nats, sqs or PORT: COMMAND"`
-	Reach         []string         `json:"reach,omitempty" jsonschema:"further servers that a program in the sandbox or the worker of a job queue may use, each HOST:PORT or the path of a Unix socket"`
-	Sandbox       bool             `json:"sandbox,omitempty" jsonschema:"run on private copies of the program's databases and files, with a closed network"`
+	Reach         []string         `json:"reach,omitempty" jsonschema:"real servers that the program may use, each HOST:PORT or the path of a Unix socket"`
+	Sandbox       bool             `json:"sandbox,omitempty" jsonschema:"has no effect, because every test runs in the sandbox"`
 	Copies        []string         `json:"copies,omitempty" jsonschema:"the URLs of databases to copy into the sandbox, each with a login"`
 	Wait          source.Duration  `json:"wait,omitempty" jsonschema:"how long the program gets to settle; default 10m, and for a missing job 24h, or 2m in real time"`
 	RealTime      bool             `json:"real-time,omitempty" jsonschema:"never skip time"`
-	NoQuickStart  bool             `json:"no-quick-start,omitempty" jsonschema:"in the sandbox, give the JVM no quick-start flags, and keep no compiled code between starts"`
-	Disposable    bool             `json:"disposable,omitempty" jsonschema:"the program's databases and files exist only for the test, so skipped time may destroy their data"`
+	NoQuickStart  bool             `json:"no-quick-start,omitempty" jsonschema:"give the JVM no quick-start flags, and keep no compiled code between starts"`
+	Disposable    bool             `json:"disposable,omitempty" jsonschema:"the servers of reach, and a Kafka at a URL, exist only for the test"`
 	Setup         string           `json:"setup,omitempty" jsonschema:"a command that runs once, when the servers are up"`
 	Partitions    int              `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1"`
 	Ordered       bool             `json:"ordered,omitempty" jsonschema:"the probe lists its rows in the order of handling, and the messages must keep their order"`
@@ -51,6 +51,10 @@ type Test struct {
 	StopGrace     source.Duration  `json:"stop-grace,omitempty" jsonschema:"the time between the stop signal and SIGKILL; default 10s, or the service's stop_grace_period"`
 	Strict        []string         `json:"strict,omitempty" jsonschema:"the hazards effects and broker, if their observations are to be judged too"`
 	Faults        []Injection      `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
+
+	// InPlace leaves the sandbox out. No flag and no key sets it: it lets the engine's own tests check the judge of
+	// containers without a container.
+	InPlace bool `json:"-"`
 }
 
 // Probes returns all probes of the test. The probes for events come last.
@@ -200,12 +204,6 @@ func (s Strike) String() string {
 	return text
 }
 
-func (t *Test) restartsBroker() bool {
-	return t != nil && slices.ContainsFunc(t.Faults, func(f Injection) bool {
-		return f.Halt.Kind() == fault.RestartBroker
-	})
-}
-
 // The limits of a test.
 const (
 	// MaxPartitions bounds the partitions of a new topic.
@@ -224,7 +222,7 @@ func (c *checker) test(t *Test) {
 	c.servers(t)
 	c.jobs(t)
 	c.copies(t)
-	c.way(t)
+	c.container(t)
 	c.mocks(t)
 	c.refuse(c.sc.Count != 0, "$.count", "count cannot be combined with test: set `messages` in each fault")
 	c.refuse(c.lab.Expected != source.File{},

@@ -22,7 +22,7 @@ shift 2
 root=$(realpath "$(dirname "$0")/..")
 if [ "$*" = sandbox ]; then
   exec go run -C "$root" ./cmd/mqlab/internal/corpus -old "${binaries[old]}" -mqlab "${binaries[new]}" \
-    speed stock-right bullmq-append celery-acks-late-right -- --verbose
+    speed stock-right bullmq-append celery-acks-late-right -- --verbose --sandbox # an older binary needs that flag
 fi
 for job; do
   [[ $job && ${titles[$job]:-} ]] || grep -qxF "  $job:" "$root"/cmd/mqlab/internal/corpus/testdata/*/cases.yaml ||

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Answers within minutes whether a change is sound. It runs the quick tests, which include the recordings,
-# the linter on the changed packages, and three real programs in the sandbox.
+# the linter on the changed packages, and three real programs.
 # Usage: scripts/check.sh [COMMIT]. The changes are those since COMMIT; by default, those that are not committed yet.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -18,6 +18,6 @@ mapfile -t packages < <(
 
 step "quick tests and recordings" quick_tests
 [ ${#packages[@]} = 0 ] || step "lint" scripts/lint.sh "${packages[@]}"
-step "real programs" go run ./cmd/mqlab/internal/corpus readme-example charge-right web-dual-write -- --sandbox
+step "real programs" go run ./cmd/mqlab/internal/corpus readme-example charge-right web-dual-write
 if [ -n "$failed" ]; then echo "$failed" && exit 1; fi
 printf '\nall checks have passed in %d s\n' $SECONDS

@@ -42,7 +42,7 @@ check)
   ;;
 pictures)
   cp "$root/docs/examples/shop/consumer.py" "$work"
-  MQLAB_BROKER=real examples --sandbox --broker simulated --message '{"id": "order-{n}", "amount": 100}' -- python3 consumer.py
+  MQLAB_BROKER=real examples --broker simulated --message '{"id": "order-{n}", "amount": 100}' -- python3 consumer.py
   node "$root/scripts/browser/pictures.js" "$work" "$root/docs/pictures"
   pngquant --force --strip --nofs --ext .png 48 "$root"/docs/pictures/*.png
   ;;

@@ -82,7 +82,7 @@ run_test() (
     target+=(--message "$message") probe=${probe:-file: done.txt}
   fi
   local provider=real
-  if [ "$variant" = sandbox ]; then target+=(--sandbox) provider=simulated; else target+=(--probe "$probe" "${in_place[@]}"); fi
+  if [ "$variant" = sandbox ]; then provider=simulated; else target+=(--probe "$probe" "${in_place[@]}"); fi
   if [ -n "$broker" ]; then target+=(--broker "$broker=$provider" "${environment[@]/#/--env=}"); fi
   if [ -n "$request" ]; then
     target+=(--request "${request/PORT/$port}" ${broker:+--create "$queue"})

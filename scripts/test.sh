@@ -34,9 +34,8 @@ corpus() { logged corpus "$work/corpus" -mqlab "$mqlab" "$@"; }
 few_cases() {
   local code=0
   corpus stock-right check-then-insert finally-ack-upsert put-and-named-key streams-timed-ack \
-    timer-books-again timer-counts-ticks -- --sandbox || code=1
-  BROKER=native corpus readme-example kafka-commit-covers-the-batch -- --sandbox --fail-fast || code=1
-  corpus recovery-marks-first two-sweepers-take-one-row zombie-after-cut && return $code
+    timer-books-again timer-counts-ticks recovery-marks-first two-sweepers-take-one-row zombie-after-cut || code=1
+  BROKER=native corpus readme-example kafka-commit-covers-the-batch -- --fail-fast && return $code
 }
 loopback_only() { local status && status=$("$mqlab" broker status) && echo "$status" && [[ $status != *"all interfaces"* ]]; }
 address() { sed -n 's/\\u0026/\&/g; s/.*"address":"\([^"]*\)".*/\1/p' "$MQLAB_STATE/kept/$1.json"; }

@@ -12,7 +12,6 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        flags: ['', --sandbox]
         folder:
           - billing
           - jobs
@@ -44,11 +43,11 @@ jobs:
           docker run --rm --init --privileged --env CGO_ENABLED=0 --volume "$PWD:/checkout:ro" --volume ~/cases:/cases
           --volume ~/micromamba:/usr/local/bin/micromamba:ro golang:1.26-bookworm
           bash -c 'cp -R /checkout /clone && cd /clone && scripts/install-brokers.sh &&
-          go run ./cmd/mqlab/internal/corpus -keep /cases ${{ matrix.folder }} -- ${{ matrix.flags }}'
+          go run ./cmd/mqlab/internal/corpus -keep /cases ${{ matrix.folder }}'
       - if: failure()
         run: sudo tar -czf cases.tar.gz -C ~ cases
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: ${{ matrix.folder }}${{ matrix.flags }}
+          name: ${{ matrix.folder }}
           path: cases.tar.gz

@@ -30,6 +30,27 @@ func (Driver) Empty(ctx context.Context, at brokers.Address) error {
 	})
 }
 
+// Occupant implements brokers.Vacancy.
+func (Driver) Occupant(ctx context.Context, at brokers.Address) (occupant string, err error) {
+	err = administer(ctx, at, "mqlab inspector", func(s *session) error {
+		topics, err := s.allTopics(ctx)
+		if len(topics) > 0 {
+			occupant = "the topic " + text(topics[0].Topic)
+		}
+		return err
+	})
+	return occupant, err
+}
+
+// allTopics leaves out the broker's own topics.
+func (s *session) allTopics(ctx context.Context) ([]kmsg.MetadataResponseTopic, error) {
+	answer, err := kmsg.NewPtrMetadataRequest().RequestWith(ctx, s.client) // the client's own list is cached
+	if err != nil {
+		return nil, fmt.Errorf("list the topics: %w", s.reason(ctx, err))
+	}
+	return slices.DeleteFunc(answer.Topics, func(t kmsg.MetadataResponseTopic) bool { return t.IsInternal }), nil
+}
+
 func (s *session) removeAllGroups(ctx context.Context) error {
 	groups, err := s.admin.ListGroups(ctx)
 	if err != nil {
@@ -46,13 +67,9 @@ func (s *session) removeAllGroups(ctx context.Context) error {
 // removeAllTopics returns once the broker has learned of the deletions, which is shortly after the controller.
 func (s *session) removeAllTopics(ctx context.Context) error {
 	for {
-		answer, err := kmsg.NewPtrMetadataRequest().RequestWith(ctx, s.client) // the client's own list is cached
-		if err != nil {
-			return fmt.Errorf("list the topics: %w", s.reason(ctx, err))
-		}
-		topics := slices.DeleteFunc(answer.Topics, func(t kmsg.MetadataResponseTopic) bool { return t.IsInternal })
+		topics, err := s.allTopics(ctx)
 		if len(topics) == 0 {
-			return nil
+			return err
 		}
 		for _, t := range topics {
 			if err := s.removeTopic(ctx, brokers.Destination{Topic: text(t.Topic)}); err != nil {

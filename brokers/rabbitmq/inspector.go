@@ -1,6 +1,7 @@
 package rabbitmq
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -93,9 +94,7 @@ func (i *inspector) queues(ctx context.Context) (qs []queue, err error) {
 
 // list reads all objects of a kind in the vhost.
 func (i *inspector) list(ctx context.Context, kind, query string, into any) error {
-	u := *i.admin
-	u.Path = strings.TrimSuffix(u.Path, "/") + "/api/" + kind + "/" + i.vhost
-	u.RawPath = strings.TrimSuffix(u.EscapedPath(), i.vhost) + url.PathEscape(i.vhost)
+	u := i.resource(kind, i.vhost)
 	u.RawQuery = query
 	body, err := i.manage(ctx, http.MethodGet, u)
 	if err == nil {
@@ -107,13 +106,24 @@ func (i *inspector) list(ctx context.Context, kind, query string, into any) erro
 	return nil
 }
 
-// manage makes a request to the management API.
-func (i *inspector) manage(ctx context.Context, method string, u url.URL) ([]byte, error) {
+// resource returns the URL of something in the management API. A name may contain a slash.
+func (i *inspector) resource(kind string, names ...string) url.URL {
+	u := *i.admin
+	u.Path, u.RawPath = strings.TrimSuffix(u.Path, "/")+"/api/"+kind, strings.TrimSuffix(u.EscapedPath(), "/")+"/api/"+kind
+	for _, name := range names {
+		u.Path, u.RawPath = u.Path+"/"+name, u.RawPath+"/"+url.PathEscape(name)
+	}
+	return u
+}
+
+// manage makes a request to the management API. Its body is JSON.
+func (i *inspector) manage(ctx context.Context, method string, u url.URL, body ...byte) ([]byte, error) {
 	u.User = nil
-	req, err := http.NewRequestWithContext(ctx, method, u.String(), nil)
+	req, err := http.NewRequestWithContext(ctx, method, u.String(), bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
+	req.Header.Set("Content-Type", "application/json")
 	password, _ := i.admin.User.Password()
 	req.SetBasicAuth(i.admin.User.Username(), password)
 	res, err := i.http.Do(req)
@@ -121,7 +131,10 @@ func (i *inspector) manage(ctx context.Context, method string, u url.URL) ([]byt
 		return nil, err
 	}
 	defer res.Body.Close() //nolint:errcheck // read-only
-	if res.StatusCode != http.StatusOK {
+	if res.StatusCode == http.StatusNotFound {
+		return nil, fmt.Errorf("%w: %w: HTTP %s", brokers.ErrRefused, brokers.ErrNotFound, res.Status)
+	}
+	if res.StatusCode >= http.StatusMultipleChoices {
 		return nil, fmt.Errorf("%w: HTTP %s", brokers.ErrRefused, res.Status)
 	}
 	return io.ReadAll(io.LimitReader(res.Body, maxAnswer))

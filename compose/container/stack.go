@@ -29,8 +29,6 @@ type Service struct {
 	Image      string   // instead of Name
 	Command    []string // replaces the service's command; may be empty
 	Product    string   // the broker that mqlab provides
-	// Sandbox closes the networks, and gives the services copies of their writable mounts. It requires Executable.
-	Sandbox bool
 
 	Wrapper []string          // the new entrypoint, which gets the service's command line
 	Mounts  map[string]string // paths on the engine's machine, by path in the container
@@ -144,10 +142,8 @@ func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service,
 		return err
 	}
 	p.isolate(labels, fmt.Sprintf("mqlab-%.4x", sha256.Sum256([]byte(folder+service.File))))
-	if service.Sandbox {
-		if err := s.enclose(ctx); err != nil {
-			return err
-		}
+	if err := s.enclose(ctx); err != nil {
+		return err
 	}
 	declared := func(name string) ([]string, error) {
 		image, err := s.image(ctx, o, name)

@@ -24,7 +24,7 @@ type brokerPool struct {
 
 func newBrokerPool(t *Test) *brokerPool {
 	p := &brokerPool{test: t}
-	if origin := t.Broker.Origin(); t.NewProtocol != nil && !origin.Simulated() && !origin.Adopted {
+	if origin := t.Broker.Origin(); t.NewProtocol != nil && !origin.Simulated() && origin.Borrowed == "" {
 		p.emptier, _ = t.Driver.(brokers.Emptier)
 	}
 	return p
@@ -33,7 +33,9 @@ func newBrokerPool(t *Test) *brokerPool {
 // isSlow reports whether each run must wait for the start of a real broker.
 func (p *brokerPool) isSlow() bool {
 	origin := p.test.Broker.Origin()
-	return origin.Product != brokers.NoProduct && !origin.Simulated() && p.emptier == nil
+	_, divides := p.test.Driver.(brokers.Divider)
+	isQuick := origin.Simulated() || p.emptier != nil || origin.Borrowed != "" && divides
+	return origin.Product != brokers.NoProduct && !isQuick
 }
 
 // start is the function of sandbox.Brokers.

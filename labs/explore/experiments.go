@@ -22,16 +22,6 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/sandbox/quickstart"
 )
 
-// way is the scenario's way, as far as the engine can take it. A scout has only a baseline run.
-func (t *Test) way() labs.Way {
-	way := t.Lab.Scenario.Way()
-	hasBrokers := t.NewBroker != nil || t.Broker.Origin().Product == brokers.NoProduct
-	if way == labs.InExperiments && (!hasBrokers || t.Setup.Scout) {
-		return labs.InOneWorld
-	}
-	return way
-}
-
 // performExperiments gives each fault a world of its own.
 func (t *Test) performExperiments(ctx context.Context, reserve func(int64) (int64, error)) (_ *Result, err error) {
 	began, pool, c := time.Now(), newBrokerPool(t), sandbox.Config{}
@@ -58,11 +48,17 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, pool *broke
 	if hide == nil {
 		hide = func(text string) string { return text }
 	}
-	t.sends = &reuse.Memory{Replayed: func() {
-		box.Say("send", "only talks to Redis, so mqlab repeats its requests, with new times and UUIDs")
-	}}
+	var newNumbers func(int64) (int64, error)
+	if t.Lab.Scenario.NeedsNewNumbers() {
+		first, newNumbers = labs.WellBefore(first), reserve
+	} else {
+		t.sends = &reuse.Memory{Replayed: func() {
+			box.Say("send", "only talks to Redis, so mqlab repeats its requests, with new times and UUIDs")
+		}}
+	}
 	x := experiment.Test{
-		Sandbox: &privateWorld{Sandbox: box, test: *t, began: began, shared: shared}, Scenario: &t.Lab.Scenario, First: first,
+		Sandbox:  &privateWorld{Sandbox: box, test: *t, began: began, shared: shared, newNumbers: newNumbers},
+		Scenario: &t.Lab.Scenario, First: first,
 		Failed: t.Failed, Budget: agenda.NewBudget(timing.System{}, t.Setup.Choice.Budget, time.Since(t.Began)), Findings: t.Judge,
 		Filter: func() judge.Filter { return shared.Filter(hide) }, Withhold: t.topology.Withhold, Progress: t.Progress,
 		SlowBrokers: pool.isSlow(),

@@ -92,7 +92,7 @@ func newExperiments(t *testing.T, name string, b bookkeeper) *Test {
 		}
 	})
 	settings := test.Lab.Scenario.Test
-	settings.Env, settings.Probe, settings.Sandbox = append(settings.Env, "DATABASE=shop.db"), string(labs.ProbeState), true
+	settings.Env, settings.Probe, settings.InPlace = append(settings.Env, "DATABASE=shop.db"), string(labs.ProbeState), false
 	test.Broker, test.NewBroker = ownBroker{test.Broker.(fakeBroker), func() error { return nil }}, newBroker
 	test.Setup.Choice = history.Choice{Only: []string{b.only}, Skip: []fault.Hazard{fault.Instances}, Parallel: 3}
 	return test
@@ -231,7 +231,7 @@ func TestGroupHasOffsetsInEachExperiment(t *testing.T) {
 		return ownBroker{next.Broker.(fakeBroker), func() error { return nil }}, next.Protocol, nil
 	}
 	settings := test.Lab.Scenario.Test
-	settings.Env, settings.Probe, settings.Sandbox = append(settings.Env, "DIR=."), string(labs.ProbeState), true
+	settings.Env, settings.Probe, settings.InPlace = append(settings.Env, "DIR=."), string(labs.ProbeState), false
 	test.Setup.Choice = history.Choice{Only: []string{"six messages, before the first ack"}, Parallel: 1}
 	expect(t, test, safe).expectCauses(t, none)
 }

@@ -17,9 +17,10 @@ import (
 // privateWorld is the experiment.Sandbox of a real program.
 type privateWorld struct {
 	*sandbox.Sandbox
-	test   Test
-	began  time.Time
-	shared *run.Shared
+	test       Test
+	began      time.Time
+	shared     *run.Shared
+	newNumbers func(count int64) (int64, error) // nil if all runs send the same numbers
 }
 
 func (w *privateWorld) Enter(ctx context.Context, use func(context.Context, run.Environment) error) error {
@@ -37,7 +38,7 @@ func (w *privateWorld) Enter(ctx context.Context, use func(context.Context, run.
 	ctx, leave := w.Context(probe.NotingReads(ctx, w.shared.Probed.Add))
 	defer leave()
 	return around.serve(ctx, func(ctx context.Context) error {
-		env := t.engine(sc, around, sc.Test.Command, nil).environment()
+		env := t.engine(sc, around, sc.Test.Command, w.newNumbers).environment()
 		env.Shared = w.shared
 		return use(ctx, env)
 	})
@@ -71,7 +72,9 @@ func (w *privateWorld) Clone(ctx context.Context, from experiment.Snapshot, late
 	if err != nil {
 		return nil, err
 	}
-	return &privateWorld{Sandbox: box, test: w.test, began: w.began, shared: w.shared}, nil
+	clone := *w
+	clone.Sandbox = box
+	return &clone, nil
 }
 
 func (w *privateWorld) FillCaches()                        { w.Caches.Fill() }

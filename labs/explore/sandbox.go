@@ -41,8 +41,8 @@ func (t *Test) withSandbox(ctx context.Context, c sandbox.Config, use func(*sand
 	return result, err
 }
 
-// performInOneWorld runs all faults in a single sandbox, as a test in place does.
-func (t *Test) performInOneWorld(ctx context.Context, command []string, reserve func(int64) (int64, error)) (*Result, error) {
+// performInContainer runs all faults in a single sandbox, because a container has no snapshots.
+func (t *Test) performInContainer(ctx context.Context, command []string, reserve func(int64) (int64, error)) (*Result, error) {
 	began := time.Now()
 	return t.withSandbox(ctx, sandbox.Config{}, func(box *sandbox.Sandbox) (*Result, error) {
 		sc, around := t.inside(box, began)
@@ -74,6 +74,8 @@ func (t *Test) setUp(ctx context.Context, box *sandbox.Sandbox) error {
 	case broker.Product == brokers.NoProduct:
 	case broker.Adopted:
 		return errors.New("the sandbox needs a broker of its own, and this one was running before the test")
+	case broker.Borrowed != "":
+		box.Say(broker.Product, broker.Borrowed)
 	case broker.Simulated():
 		box.Say(broker.Product, "simulated")
 	default:

@@ -68,6 +68,7 @@ func newTest(t *testing.T, name string, env ...string) *Test {
 		os.Mkdir(dir+"/done", 0o777), os.Mkdir(dir+"/seen", 0o777), os.WriteFile(dir+"/ledger", nil, 0o666)))
 	sc := labs.Scenario{Product: "rabbitmq", Message: "order-{n}", Destination: brokers.Destination{Queue: queue}}
 	sc.Test = &labs.Test{
+		InPlace: true,
 		Command: []string{os.Args[0]},
 		Env:     append(env, envProgram+"="+name, "DIR="+dir, "GORACE=atexit_sleep_ms=0"),
 		Probe:   fmt.Sprintf("exec: cd '%s' && ls done && cat ledger", dir),

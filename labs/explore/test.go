@@ -38,7 +38,7 @@ type Test struct {
 	Broker   brokers.Control
 	Protocol wire.Protocol
 	State    string // the state folder
-	// NewBroker starts another broker like Broker. Without it, all faults of a test in the sandbox share one world.
+	// NewBroker starts another broker like Broker. Only experiments with a broker need it.
 	NewBroker func(context.Context) (brokers.Control, wire.Protocol, error)
 	// NewProtocol returns another value like Protocol. With it, an emptied real broker may serve several runs.
 	NewProtocol func() wire.Protocol
@@ -63,6 +63,9 @@ type Test struct {
 // those of Engine.Run.
 func (t *Test) Run(ctx context.Context) (*Result, error) {
 	t.Began = cmp.Or(t.Began, time.Now())
+	if err := t.Lab.Scenario.CheckQueue(); err != nil {
+		return nil, err
+	}
 	turn, err := t.takeTurn(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("wait for other tests of %s: %w", t.Lab.Scenario.Destination.Name(), err)
@@ -82,13 +85,13 @@ func (t *Test) perform(ctx context.Context, command []string, reserve func(int64
 	t.topology, t.misses = new(topology.Memory), new(misses)
 	defer func() { t.addLearned(result) }()
 	freeport.ReserveMentioned(slices.Concat(command, os.Environ(), test.Env, test.Probes(), []string{test.Request})...)
-	switch t.way() {
+	switch t.Lab.Scenario.Way() {
 	case labs.InPlace:
 		return t.performInPlace(ctx, command, reserve)
 	case labs.InExperiments:
 		return t.performExperiments(ctx, reserve)
 	default:
-		return t.performInOneWorld(ctx, command, reserve)
+		return t.performInContainer(ctx, command, reserve)
 	}
 }
 
@@ -205,7 +208,7 @@ func (t *Test) engine(sc *labs.Scenario, around *surroundings, command []string,
 		state:     t.State,
 		began:     around.began,
 		sandbox:   around.sandbox,
-		hasStores: t.way().StartsStores(),
+		hasStores: sc.Way() == labs.InExperiments,
 		Read: func(ctx context.Context, p labs.Probe) ([]string, error) {
 			if p.Kind == labs.ProbeMock {
 				return launcher.Mocked(p.Target), nil

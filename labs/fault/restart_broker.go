@@ -18,7 +18,7 @@ var RestartBroker = define(Kind{
 		switch {
 		case slices.Contains(origin.Lacks, brokers.Durable):
 			return "the simulated broker keeps no messages over a restart"
-		case origin.Adopted:
+		case origin.Adopted, origin.Borrowed != "":
 			return "mqlab restarts only a broker that it has started for this test"
 		}
 		return ""

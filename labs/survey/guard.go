@@ -25,7 +25,7 @@ type guard struct {
 	*harm.Guard
 	stores *store.Stores
 	fence  *launch.Fence
-	site   site
+	box    harm.Sandbox
 
 	mu      sync.Mutex
 	stopped error
@@ -42,7 +42,7 @@ func (p Program) newGuard() *guard {
 			c.Probes = append(c.Probes, parsed)
 		}
 	}
-	g := &guard{stores: store.New(c), fence: p.Fence, site: p.where()}
+	g := &guard{stores: store.New(c), fence: p.Fence, box: p.box}
 	g.Guard = harm.New(harm.Config{
 		Began: time.Now(), Locate: g.stores.Locate, Disposable: p.Disposable, State: p.State, Warn: p.warn, Message: p.Message,
 		Ours: func(text string) bool { return earlier.Find([]byte(text)) != nil },
@@ -69,7 +69,7 @@ func (g *guard) start(ctx context.Context, l *launch.Launcher, o launch.Options)
 		defer g.mu.Unlock()
 		m, ops := namer.Describe(m, data)
 		g.stores.Note(m, data, ops, false)
-		if _, err := g.Check(ctx, g.site.locate(harm.Change{Moment: m, Data: data, Operations: ops, Temporary: g.temporary(m)})); err != nil {
+		if _, err := g.Check(ctx, harm.Change{Moment: m, Data: data, Operations: ops, Temporary: g.temporary(m)}.In(g.box)); err != nil {
 			g.stopped = cmp.Or(g.stopped, err)
 			process.Kill()
 		}

@@ -16,7 +16,7 @@ import (
 // one at a time.
 func (p Program) Record(ctx context.Context, d brokers.Driver, at brokers.Address, proto wire.Protocol, take func(message.Sample)) error {
 	w := &recorder{watcher: &watcher{guard: p.newGuard()}, take: take}
-	private := &labs.Scenario{Test: &labs.Test{Sandbox: true}}
+	private := &labs.Scenario{Test: &labs.Test{}}
 	supplier := new(topology.Memory).Supplier(private, d, func() brokers.Address { return at })
 	l, err := p.open(ctx, supplier.Attach(proto), at.URL(), w)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/internal/topology"
 )
 
@@ -44,7 +45,7 @@ type Program struct {
 		Note(format string, args ...any)
 	}
 
-	site site // nil without a World
+	box *sandbox.Sandbox // see World.Start
 }
 
 // Product returns the usual port of the first broker that the program tries to reach. none is the
@@ -55,9 +56,6 @@ func (p Program) Product(ctx context.Context, none wire.Protocol) (port int, err
 		return 0, err
 	}
 	defer l.Close()
-	if l.Untraced != nil {
-		return 0, fmt.Errorf("mqlab cannot see the program's connections: %w", l.Untraced)
-	}
 	err = p.run(ctx, l, p.newGuard(), quest{
 		goal:  "connected to RabbitMQ, Kafka, RocketMQ or Pulsar",
 		done:  func() bool { return l.Sought() != 0 },
@@ -111,8 +109,8 @@ func routesTo(ctx context.Context, d brokers.Driver, at brokers.Address, all []w
 }
 
 func (p Program) open(ctx context.Context, proto wire.Protocol, at *url.URL, w wire.Watcher) (*launch.Launcher, error) {
-	if p.Sandbox && p.site == nil {
-		return nil, errors.New("the test asks for a sandbox, and World.Start has not opened it")
+	if p.box == nil {
+		return nil, errors.New("start the program: World.Start has not opened its sandbox")
 	}
 	if err := launch.CheckCommand(p.Command); err != nil {
 		return nil, err
@@ -121,7 +119,7 @@ func (p Program) open(ctx context.Context, proto wire.Protocol, at *url.URL, w w
 	if err != nil {
 		return nil, err
 	}
-	l.Fence, l.Clock = p.Fence, p.where().clock()
+	l.Fence, l.Clock = p.Fence, p.box.Clock()
 	if err := l.Mock(p.Mocks); err != nil {
 		l.Close()
 		return nil, err
@@ -142,7 +140,7 @@ type quest struct {
 
 // run starts the program until the quest is done.
 func (p Program) run(ctx context.Context, l *launch.Launcher, g *guard, q quest) error {
-	return p.where().run(ctx, func(ctx context.Context) error { return p.pursue(ctx, l, g, q) })
+	return p.inSandbox(ctx, func(ctx context.Context) error { return p.pursue(ctx, l, g, q) })
 }
 
 func (p Program) pursue(ctx context.Context, l *launch.Launcher, g *guard, q quest) error {

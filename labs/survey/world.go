@@ -1,52 +1,51 @@
 package survey
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 
-	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
-	"github.com/mqlab/mqlab/labs/servers"
 )
 
-// World holds the servers of a survey, or its sandbox.
+// World holds the sandbox of a survey.
 type World struct {
 	// Login is USER:PASSWORD for a database that uses SCRAM. Note gets the lines about the sandbox, and may be nil.
 	Login string
 	Note  func(line string)
 
-	site site // nil until Start
+	box *sandbox.Sandbox // nil until Start
 }
 
-// Start starts the servers of a program, and puts it behind their fence. The caller must call Stop, also after an error.
-func (w *World) Start(ctx context.Context, p *Program) error {
-	if !p.Sandbox {
-		group := &servers.Group{Fence: new(launch.Fence), Login: w.Login}
-		err := group.Serve(ctx, p.Test, p.Patience)
-		w.enter(p, inPlace{group}, group.Fence, group.Env())
-		return err
-	}
-	box, err := sandbox.Open(ctx, sandbox.Config{Test: p.Test, Login: w.Login, Patience: p.Patience, Note: w.Note})
-	if err == nil {
-		w.enter(p, inSandbox{box}, box.Fence, box.Env())
+// Start opens the sandbox, and puts a program into it. The caller must call Stop, also after an error.
+func (w *World) Start(ctx context.Context, p *Program) (err error) {
+	if w.box, err = sandbox.Open(ctx, sandbox.Config{Test: p.Test, Login: w.Login, Patience: p.Patience, Note: w.Note}); err == nil {
+		p.box, p.Fence, p.Env = w.box, w.box.Fence, append(p.Env, w.box.Env()...)
 	}
 	return err
 }
 
-func (w *World) enter(p *Program, s site, fence *launch.Fence, env []string) {
-	w.site, p.site, p.Fence, p.Env = s, s, fence, append(p.Env, env...)
-}
-
 // SetUp runs the program's set-up with a broker. Start must have succeeded.
-func (w *World) SetUp(ctx context.Context, p *Program, protocol wire.Protocol, broker *url.URL) error {
-	return w.site.setUp(ctx, p, protocol, broker)
+func (w *World) SetUp(ctx context.Context, protocol wire.Protocol, broker *url.URL) error {
+	if err := w.box.Connect(ctx, protocol, broker); err != nil {
+		return err
+	}
+	return w.box.SetUp(ctx)
 }
 
 // Stop ends the servers and removes their data.
 func (w *World) Stop() (err error) {
-	if w.site != nil {
-		err, w.site = w.site.close(), nil
+	if w.box != nil {
+		err, w.box = w.box.Close(), nil
 	}
 	return err
+}
+
+// inSandbox calls f with a context for the readers of stores. A failure of the sandbox comes before any error of f.
+func (p Program) inSandbox(ctx context.Context, f func(context.Context) error) error {
+	inside, leave := p.box.Context(ctx)
+	defer leave()
+	err := f(inside)
+	return cmp.Or(p.box.Check(ctx), err)
 }

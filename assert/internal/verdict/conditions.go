@@ -48,26 +48,29 @@ func (v *view) eventsMayRepeat() bool {
 	return !areTheWork || v.listsEvents()
 }
 
-// tolerates returns the flag by which an outcome does not count. No failure is tolerated before
-// the first fault.
+// tolerates returns the flag by which the failure of a finding does not count.
 func (v *view) tolerates(f *finding) string {
-	choice := &v.Setup.Choice
-	switch {
-	case v.Course.Stage == history.Baseline:
-		return ""
+	switch choice := &v.Setup.Choice; {
 	case f.trial == noTrial: // the name of an observation has its place
 		return choice.Tolerates(f.Fault, f.Outcome, nil)
+	case choice.Accept == nil:
+		return v.toleratesIn(nil, f.trial, f.Outcome)
 	}
-	var places []string
-	if choice.Accept != nil {
-		places = v.harmed(f.trial)
+	return v.toleratesIn(v.harmed(f.trial), f.trial, f.Outcome)
+}
+
+// toleratesIn returns the flag by which a trial's outcome does not count in some places. No failure is tolerated before
+// the first fault.
+func (v *view) toleratesIn(places []string, trial int, o evidence.Outcome) string {
+	if v.Course.Stage == history.Baseline {
+		return ""
 	}
-	t := &v.Trials[f.trial]
+	t, choice := &v.Trials[trial], &v.Setup.Choice
 	for _, name := range append(t.Fault.Names(), t.Covers...) {
-		if by := choice.Tolerates(name, f.Outcome, places); by != "" {
+		if by := choice.Tolerates(name, o, places); by != "" {
 			return by
 		}
-		if f.Outcome == evidence.Duplicated && v.wasCalledLoss(f.trial) && choice.Tolerates(name, evidence.Lost, places) == "--accept" {
+		if o == evidence.Duplicated && v.wasCalledLoss(trial) && choice.Tolerates(name, evidence.Lost, places) == "--accept" {
 			return "--accept"
 		}
 	}

@@ -94,7 +94,7 @@ func (v *view) whyHarmed(m *history.Message) *diagnosis {
 // whyDuplicated prefers a loss to a duplicate that does not count. Otherwise a tolerated duplicate would hide a lost event.
 func (v *view) whyDuplicated(m *history.Message) *diagnosis {
 	t := v.trialOf(m)
-	if v.listsEvents() || v.tolerates(t.Fault.Name, evidence.Duplicated) != "" {
+	if v.listsEvents() || v.toleratesIn(nil, m.Trial, evidence.Duplicated) != "" {
 		if d := v.whyIncomplete(m); d.harmful() {
 			return d
 		}

@@ -51,8 +51,8 @@ type Test struct {
 	Background  []string        `json:"background,omitempty" jsonschema:"what the program does besides that work"`
 	Footprint   []string        `json:"footprint,omitempty" jsonschema:"what a message leaves in the stores without a fault"`
 	Compared    []string        `json:"compared,omitempty" jsonschema:"the tables, keys, files, events and probes on which SAFE or PASSED rests"`
-	Masks       []string        `json:"masks,omitempty" jsonschema:"in the sandbox: what differs between two runs without a fault, and how it is compared"`
-	Changes     []string        `json:"changes,omitempty" jsonschema:"in the sandbox: the places that a message changes"`
+	Masks       []string        `json:"masks,omitempty" jsonschema:"what differs between two runs without a fault, and how it is compared"`
+	Changes     []string        `json:"changes,omitempty" jsonschema:"the places that a message changes"`
 	Skipped     float64         `json:"skipped,omitempty" jsonschema:"the seconds of waited that were skipped"`
 	RequireSafe bool            `json:"requireSafe,omitempty" jsonschema:"set by --require-safe, so PASSED has the exit code 4"`
 	Waivers     []string        `json:"waivers,omitempty" jsonschema:"for PASSED: the omissions that no flag has accepted, each as --waive takes it; with any, the exit code is 4"`

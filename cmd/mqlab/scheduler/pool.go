@@ -70,13 +70,12 @@ func (p *Pool) attempt(
 	return r, err
 }
 
-// choicesFor lets auto stand for the simulated broker in the sandbox. Each experiment needs an empty broker, and a real
-// one is slower to provide and cannot skip time.
-func (p *Pool) choicesFor(l *labs.Lab) []compose.Choice {
-	if !l.Scenario.Way().StartsStores() {
-		return p.Choices
+// openOwn returns a broker for a single lab.
+func (p *Pool) openOwn(ctx context.Context, l *labs.Lab) (brokers.Control, error) {
+	if test := l.Scenario.Test; test != nil {
+		return p.Opener.OpenForTest(ctx, l.Product, p.Choices, compose.TestNeeds{InContainer: test.InContainer(), Disposable: test.Disposable})
 	}
-	return compose.PreferSimulated(p.Opener.Registry, p.Choices)
+	return p.Opener.OpenOwn(ctx, l.Product, p.Choices)
 }
 
 // take returns a runner for the lab, but never exclude, whose broker has died. The caller must
@@ -86,10 +85,7 @@ func (p *Pool) take(ctx context.Context, l *labs.Lab, exclude *runner.Runner) (r
 		return p.NewRunner(l.Product, brokers.None{}), func() {}, nil
 	}
 	if l.Scenario.OwnBroker() {
-		control, err := p.Opener.OpenOwn(ctx, l.Product, p.choicesFor(l))
-		if errors.Is(err, brokers.ErrNotOurs) && l.Scenario.Way() != labs.InPlace {
-			return nil, nil, errors.New("the sandbox needs a broker of its own, and the broker was given as a URL; use --broker auto")
-		}
+		control, err := p.openOwn(ctx, l)
 		if err != nil {
 			return nil, nil, err
 		}

@@ -57,7 +57,7 @@ func (s *sender) routeToQueue(ctx context.Context, driver brokers.Exchanger, que
 // usableBindings returns the bindings by which a message may reach a queue. An exchange may lead to other people's
 // queues, so only a test in the sandbox takes a binding unasked.
 func (s *sender) usableBindings(ctx context.Context, driver brokers.Exchanger, queue string, given message.Route) (_ []message.Route, err error) {
-	usable := s.Scenario.Test.Sandbox || given != (message.Route{})
+	usable := !s.Scenario.Test.InPlace || given != (message.Route{})
 	bindings, known := s.Supplier.Routes(queue)
 	if !known {
 		if bindings, err = driver.Bindings(ctx, s.Broker.Origin().Address, queue); err != nil && usable {

@@ -21,7 +21,7 @@ func TestOnlyTheSandboxTakesABindingUnasked(t *testing.T) {
 	} {
 		supplier := &topology.Supplier{Memory: new(topology.Memory)}
 		supplier.Learn("orders", []message.Route{{Exchange: "shop"}})
-		s := sender{Config: &Config{Scenario: &labs.Scenario{Test: &labs.Test{Sandbox: c.sandbox}}, Supplier: supplier}}
+		s := sender{Config: &Config{Scenario: &labs.Scenario{Test: &labs.Test{InPlace: !c.sandbox}}, Supplier: supplier}}
 		if got, err := s.usableBindings(t.Context(), nil, "orders", c.given); err != nil || len(got) != c.want {
 			t.Errorf("%s: got %v, %v", name, got, err)
 		}

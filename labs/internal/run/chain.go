@@ -51,7 +51,7 @@ func (r *running) soFar() Recording {
 	rec, h := r.recording, r.Recorder.History()
 	rec.History, rec.Skipped, rec.Sent, rec.Output = h, r.skipped(), r.sent(), r.Finish(h)
 	r.Recorder.AddRecovery(h, len(h.Trials)-1)
-	return rec
+	return r.numbers.asScripted(rec)
 }
 
 // extend adds an episode to the script, and plays it.

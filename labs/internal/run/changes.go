@@ -138,7 +138,7 @@ func (r *running) isWork(files store.Table, numbers []string) bool {
 	}
 	numbers = slices.Clip(numbers)
 	for _, m := range r.recording.Script.Messages() { // also those with only a seed
-		numbers = append(numbers, m.Number)
+		numbers = append(numbers, r.numbers.known(m.Number))
 	}
 	return r.watch.wrote(files.Name) || namesAny(files.Rows, numbers)
 }
@@ -190,10 +190,22 @@ func (r *running) unseenServers() (gaps []history.Gap) {
 		case m.Verb != moment.Send, !m.Changes(), m.Datagram, m.Background, r.Profile.Bookkeeping(m):
 		case r.world.Lists(m.Target), r.ignores(m.Target, m.Target):
 		default:
-			gaps = append(gaps, history.Gap{Place: m.Target, Why: "mqlab can list only the data of its own databases, such as that of --server redis", Probed: r.hasProbeFor(m.Target)})
+			gaps = append(gaps, history.Gap{
+				Place: m.Target, Why: "mqlab can list only the data of its own databases, such as that of --server redis",
+				Probed: r.hasProbeFor(m.Target), Reached: r.isReached(m.Target),
+			})
 		}
 	}
 	return gaps
+}
+
+// isReached reports whether a server lies outside the sandbox.
+func (r *running) isReached(server string) bool {
+	if len(r.Test.Reach) == 0 {
+		return false
+	}
+	inside, _ := r.env.Sandbox.Holds(server)
+	return !inside
 }
 
 // hasProbeFor reports whether a probe may read a file or a server. A command or a URL may read any.

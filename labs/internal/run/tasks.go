@@ -1,11 +1,14 @@
 package run
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
@@ -39,7 +42,7 @@ func (r *running) survey(ctx context.Context) error {
 		steps = []func(context.Context) error{r.shortenPolls, r.Profiler.RunSingle, r.checkProbes}
 	}
 	for _, step := range steps {
-		if err := step(ctx); err != nil || r.faultless().Stall != nil {
+		if err := cmp.Or(step(ctx), r.requirePrivateQueue()); err != nil || r.faultless().Stall != nil {
 			return err
 		}
 	}
@@ -49,6 +52,14 @@ func (r *running) survey(ctx context.Context) error {
 		}
 	}
 	return r.Waiter.LearnLongestSkip(ctx)
+}
+
+// requirePrivateQueue refuses a job queue that no run could restore, and whose leases no skipped time would end.
+func (r *running) requirePrivateQueue() error {
+	if server := r.Profile.Jobs.Server; server != "" && r.isReached(server) {
+		return obstacle.Errorf("the job queue is on %s, a server of --reach; %s", server, labs.PrivateQueueAdvice)
+	}
+	return nil
 }
 
 // shortenPolls lasts for the rest of the run.

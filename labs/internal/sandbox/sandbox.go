@@ -106,7 +106,9 @@ func Open(ctx context.Context, c Config) (*Sandbox, error) {
 
 func open(ctx context.Context, c Config, fill func(*Sandbox) error) (*Sandbox, error) {
 	if err := launch.Traceable(); err != nil {
-		return nil, fmt.Errorf("--sandbox must see every connection of the program, and cannot here: %w; --compose and --image run the test in a container", err)
+		return nil, fmt.Errorf("mqlab has not started the program, because it cannot trace and confine it here: %w. "+
+			"Allow ptrace (kernel.yama.ptrace_scope 0 or 1; in a container, --cap-add SYS_PTRACE), "+
+			"or test in a Linux container with --compose SERVICE or --image IMAGE", err)
 	}
 	s := &Sandbox{Config: c, Fence: &launch.Fence{Closed: true}, notes: notes{print: c.Note}}
 	s.ctx, s.fail = context.WithCancelCause(connect.Through(ctx, nil))

@@ -24,11 +24,9 @@ type testCase struct {
 	Why    string // the reason for the truth
 	Source string // a public report of the bug
 	Truth  truth
-	// Sandbox replaces Truth in the sandbox, where mqlab compares more than the case's probes show.
-	Sandbox *truth
-	Limit   time.Duration
-	Quick   bool   // the case belongs to -quick
-	Run     string // a script with the commands of lib.sh
+	Limit  time.Duration
+	Quick  bool   // the case belongs to -quick
+	Run    string // a script with the commands of lib.sh
 
 	name, folder string
 	known        *knownWrong
@@ -45,14 +43,10 @@ type truth struct {
 
 // knownWrong is an entry of known-wrong.yaml.
 type knownWrong struct {
-	Why       string
-	Says      string // today's verdict; empty: any
-	Line      string // today's lines, separated by spaces, if only the line is wrong; the rest of the truth must then hold
-	InPlace   bool   `yaml:"inPlace"`   // the case is right with --sandbox
-	InSandbox bool   `yaml:"inSandbox"` // the case is right without --sandbox
-	Unsteady  bool   // some runs are right by luck
-	// Sandbox replaces the entry in the sandbox, if mqlab makes another mistake there.
-	Sandbox *knownWrong
+	Why      string
+	Says     string // today's verdict; empty: any
+	Line     string // today's lines, separated by spaces, if only the line is wrong; the rest of the truth must then hold
+	Unsteady bool   // some runs are right by luck
 }
 
 // load returns the cases of all folders, sorted by name.
@@ -95,7 +89,7 @@ func (c testCase) check() error {
 	if c.Why == "" || c.Run == "" {
 		return errors.New("a case needs why and run")
 	}
-	return cmp.Or(c.Truth.check(), c.in(true).Truth.check())
+	return c.Truth.check()
 }
 
 func (t truth) check() error {
@@ -106,21 +100,6 @@ func (t truth) check() error {
 		return errors.New("a truth is NOT SAFE with a hazard, a cause and a line, or SAFE with its conditions")
 	}
 	return nil
-}
-
-// in returns the case as it holds in the sandbox, or in place.
-func (c testCase) in(sandbox bool) testCase {
-	if sandbox {
-		c.Truth = *cmp.Or(c.Sandbox, &c.Truth)
-	}
-	switch {
-	case c.known == nil:
-	case sandbox && c.known.InPlace, !sandbox && c.known.InSandbox:
-		c.known = nil
-	case sandbox:
-		c.known = cmp.Or(c.known.Sandbox, c.known)
-	}
-	return c
 }
 
 func readYAML(from fs.FS, name string, into any) error {

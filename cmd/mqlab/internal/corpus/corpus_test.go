@@ -57,7 +57,8 @@ func TestCompare(t *testing.T) {
 		"only a warning":      {lost, nil, "1", finding(`"hazard": "crash", "cause": "skipped", "warning": true`), wrong},
 		"a true condition":    {truth{Verdict: safe, Conditions: []string{"resend"}}, nil, "0", conditional, right},
 		"a false condition":   {sound, nil, "0", conditional, wrong},
-		"faults left out":     {sound, nil, "0", `{"test": {"partial": true}}`, wrong},
+		"faults left out":     {sound, nil, "0", `{"test": {"outcome": "held", "partial": true}}`, wrong},
+		"a known omission":    {lost, &knownWrong{Says: "PASSED"}, "4", `{"test": {"outcome": "held", "partial": true}}`, stillWrong},
 		"a lab that misses":   {sound, nil, "4", "{" + missed, right},
 		"a test that misses":  {sound, nil, "4", `{"test": {}, ` + missed, wrong},
 		"too slow":            {sound, nil, "124", "", wrong},
@@ -75,28 +76,6 @@ func TestCompare(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s: %s is %s, want %s; %v", name, said, got, c.want, err)
-		}
-	}
-}
-
-func TestKnownMistakeInTheSandbox(t *testing.T) {
-	for entry, want := range map[string][2]status{ // for a wrong SAFE in place, and in the sandbox
-		"{says: SAFE}":                          {stillWrong, stillWrong},
-		"{says: SAFE, inPlace: true}":           {stillWrong, wrong},
-		"{says: SAFE, inSandbox: true}":         {wrong, stillWrong},
-		"{says: SAFE, sandbox: {says: PASSED}}": {stillWrong, wrong},
-	} {
-		cases, err := load(files(map[string]string{
-			"a/cases.yaml": "cases: {a: {why: x, run: x, truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: none}}}",
-			knownWrongFile: "a: " + entry,
-		}))
-		if err != nil {
-			t.Fatal(err)
-		}
-		inPlace, _ := compare(cases[0].in(false), result{verdict: safe})
-		inSandbox, _ := compare(cases[0].in(true), result{verdict: safe})
-		if got := [2]status{inPlace, inSandbox}; got != want {
-			t.Errorf("%s: got %v, want %v", entry, got, want)
 		}
 	}
 }

@@ -22,11 +22,10 @@ var (
 	jobs   = flag.Int("jobs", 1, "run `N` cases at once")
 	repeat = flag.Int("repeat", 1, "run each case `N` times")
 	list   = flag.Bool("list", false, "list the cases with their truths, and run nothing")
-	quick  = flag.Bool("quick", false, "run only the quick cases, in the sandbox")
-	direct = flag.Bool("in-place", false, "run the quick cases in place instead")
+	quick  = flag.Bool("quick", false, "run only the quick cases")
 	record = flag.Bool("record", false, "record the cases of "+faultsFile+" again")
 	again  = flag.Bool("again", false, "run the cases even if their results are remembered")
-	old    = flag.String("old", "", "time the cases in the sandbox, beside the executable at `PATH`")
+	old    = flag.String("old", "", "time the cases beside the executable at `PATH`")
 )
 
 func main() {
@@ -70,7 +69,7 @@ func command(patterns, flags []string) error {
 	if err != nil {
 		return err
 	}
-	r := runner{testdata: testdata, mqlab: mqlab, flags: withSandbox(flags)}
+	r := runner{testdata: testdata, mqlab: mqlab, flags: flags}
 	if *old != "" {
 		return benchmark(ctx, r, *old, cases)
 	}
@@ -80,16 +79,6 @@ func command(patterns, flags []string) error {
 		}
 	}
 	return runAll(ctx, r, slices.Repeat(cases, *repeat))
-}
-
-// withSandbox adds --sandbox to mqlab's flags if -quick, -record or -old needs it.
-func withSandbox(flags []string) []string {
-	quickInSandbox := *quick && !*direct
-	needed := quickInSandbox || *record || *old != ""
-	if needed && !slices.Contains(flags, "--sandbox") {
-		return append(flags, "--sandbox")
-	}
-	return flags
 }
 
 // chosen returns the cases that the patterns, -quick and -record ask for.
@@ -179,7 +168,7 @@ func runOne(ctx context.Context, r runner, c testCase) (status, result) {
 	if err == nil {
 		said, err = r.result(ctx, c, dir)
 	}
-	s, remark := compare(c.in(slices.Contains(r.flags, "--sandbox")), said)
+	s, remark := compare(c, said)
 	if err != nil {
 		s, remark = broken, err.Error()
 	}

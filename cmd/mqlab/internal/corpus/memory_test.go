@@ -32,7 +32,7 @@ func TestARememberedCaseRunsAgainOnlyAfterAChange(t *testing.T) {
 	}{
 		{"at first", func() error { return nil }, 1},
 		{"with another truth", func() error { c.Truth.Verdict = notSafe; return nil }, 1},
-		{"with another flag", func() error { r.flags = []string{"--sandbox"}; return nil }, 2},
+		{"with another flag", func() error { r.flags = []string{"--verbose"}; return nil }, 2},
 		{"with another program", func() error { return os.WriteFile(filepath.Join(r.testdata, "shop/app.py"), nil, 0o600) }, 3},
 	} {
 		if err := step.change(); err != nil {

@@ -28,7 +28,7 @@ const (
 	pageWidth  = 120
 )
 
-// recording is the evidence of a test in the sandbox.
+// recording is the evidence of a test.
 type recording struct {
 	History json.RawMessage
 	Runs    json.RawMessage // what each run has changed, before any mask

@@ -51,7 +51,7 @@ func checkRecording(t *testing.T, c testCase) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if status, remark := compare(c.in(true), said); status.fails() {
+	if status, remark := compare(c, said); status.fails() {
 		t.Errorf("%s: mqlab says %s; %s", status, said, remark)
 	}
 	checkStatements(t, text)

@@ -17,7 +17,7 @@ func (a *Tester) testCommand() *cobra.Command {
 	var s suiteFlags
 	var helpAll bool
 	c := &cobra.Command{
-		Use:     "test --sandbox --message BODY [flags] -- COMMAND...",
+		Use:     "test --message BODY [flags] -- COMMAND...",
 		Short:   "take your consumer or service through the hazards of production and report whether it is safe",
 		Long:    testHelp + "\n\n" + testExitHelp(),
 		Example: testExamples,

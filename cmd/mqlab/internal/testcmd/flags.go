@@ -71,7 +71,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.topic, "topic", "", "`TOPIC` that the program reads, instead of --queue")
 	s.StringVar(&f.group, "group", "", "consumer `GROUP` or subscription that the program uses for --topic")
 	s.StringVar(&f.message, "message", "", "message `BODY`, or @FILE; {n} is replaced by a unique number, {uuid} by a UUID with that number")
-	s.StringVar(&f.sample, "sample", "", "instead of --message: send the real messages in `FILE`, from mqlab record, kcat -J or RabbitMQ's \"Get messages\"; implies --sandbox")
+	s.StringVar(&f.sample, "sample", "", "instead of --message: send the real messages in `FILE`, from mqlab record, kcat -J or RabbitMQ's \"Get messages\"")
 	s.Var(&f.next, "next", "`BODY` of a later message with the same number, such as the refund of a payment; if a command sends the first message, give a command; repeatable")
 	s.StringVar(&f.replace, "replace", "", "put the number into `TEXT` of a real message, and keep the length; for Avro and Protobuf")
 	s.StringVar(&f.key, "key", "", "message `KEY`, which may contain {n} (default: the word in --message that contains {n})")
@@ -87,14 +87,14 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.DurationVar(&f.settle, "settle", 0, "how long to wait in real time for late writes before a message counts as lost (default: measured in the baseline run, at least 1s)")
 	f.bindRequests(s)
 	f.bindHazards(s, &f.Choice)
-	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a restart of a real broker; a topic replay; a start under a large backlog. In the sandbox, each fault gets a fresh world")
+	s.BoolVar(&f.All, "all", false, "inject more faults: every crash point; at the first, middle and last message; a freeze until the broker drops the program; a restart of a real broker; a topic replay; a start under a large backlog. Each fault gets a fresh world")
 	s.BoolVar(&f.FailWrites, "fail-writes", false, "also make pings, polls and log lines return an error, and try each error amid six messages too")
 	s.BoolVar(&f.verbose, "verbose", false, "print every fault, and not only the findings")
 	s.StringArrayVar(&f.Code, "code", nil, "your own code is in the folder or package `NAME`, such as com.shop; for the source lines of a finding (default: guessed)")
 	s.BoolVar(&f.noLines, "no-lines", false, "leave out the source lines, and the extra run that finds them")
 	s.StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get the stop signal in production: main (Docker, Kubernetes) or group (systemd); group means --strict=workers")
 	s.BoolVar(&f.Dry, "dry", false, "only the baseline run, without faults")
-	s.StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; to select the product: pulsar=native (default: $MQLAB_BROKER, or auto, which in the sandbox means simulated)")
+	s.StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; to select the product: pulsar=native (default: $MQLAB_BROKER, or auto, which means simulated, except with --compose or --image)")
 	s.StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")
 	s.DurationVar(&f.timeout, "timeout", 0, "how long to wait for the program to start or to finish the next message (default 70s)")
 	s.StringVar(&f.compose, "compose", "", "test `SERVICE` of the compose file; --probe, --seed, --send and --request run in its container")
@@ -110,8 +110,8 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.BoolVar(&f.RequireSafe, "require-safe", false, "exit with 4 for any PASSED, even if flags have chosen its omissions; with --split, mqlab merge does")
 	s.BoolVar(&f.FailFast, "fail-fast", false, "begin no more faults after the first confirmed failure")
 	s.DurationVar(&f.Budget, "budget", 0, "end each test within this time, with a report; if faults are left, the best verdict is PASSED")
-	s.Var(&f.split, "split", "try only part `I/N` of the faults, such as 1/3; mqlab merge gives the verdict of the whole test; without --sandbox, each part needs its own queue and stores")
-	s.IntVar(&f.Parallel, "parallel", 0, "try `N` faults side by side in the sandbox (default: as many as the cores and the memory carry)")
+	s.Var(&f.split, "split", "try only part `I/N` of the faults, such as 1/3; mqlab merge gives the verdict of the whole test")
+	s.IntVar(&f.Parallel, "parallel", 0, "try `N` faults side by side (default: as many as the cores and the memory carry)")
 	return s
 }
 
@@ -225,7 +225,7 @@ func (f *testFlags) complete() (err error) {
 	f.Part = history.Part{Index: f.split.Index, Count: f.split.Count}
 	f.name = cmp.Or(f.name, f.defaultName())
 	f.login, f.StopGroup = cmp.Or(f.login, os.Getenv(products.EnvLogin)), f.stop == stopGroup
-	if err = cmp.Or(f.validateParts(), f.readOptions(), f.validateRequest(), f.checkSandbox()); err == nil && f.driver == nil {
+	if err = cmp.Or(f.validateParts(), f.readOptions(), f.validateRequest(), f.checkParallel()); err == nil && f.driver == nil {
 		err = f.choose()
 	}
 	if err == nil {
@@ -240,6 +240,9 @@ func (f *testFlags) complete() (err error) {
 	l := f.lab()
 	if l.Scenario.Test.InContainer() && len(source.Flow(l.Scenario.Message)) > mostMessage {
 		return exit.Usagef("--message has %d bytes; the limit for a container is about 1 MB of text or 750 kB of binary data", len(f.message))
+	}
+	if err := l.Scenario.CheckQueue(); err != nil {
+		return exit.With(exit.Usage, err)
 	}
 	return cmp.Or(l.Check(f.driver), checkProbes(&l.Scenario))
 }
@@ -274,7 +277,6 @@ func (f *testFlags) scenario(probes []string) labs.Scenario {
 			Servers:      f.servers,
 			Setup:        f.setup,
 			Reach:        f.reach,
-			Sandbox:      f.sandbox,
 			Copies:       f.copies,
 			Wait:         source.Duration(f.wait),
 			RealTime:     f.realTime,

@@ -19,8 +19,6 @@ import (
 const configHead = "# mqlab test runs every test in this file. The keys are the flags of mqlab test --help-all.\ntests:\n"
 
 const exampleTest = `  payments:
-    # The program gets private copies of its databases and files.
-    sandbox: true
     # The queue that the program reads. For Kafka, write topic and group instead.
     queue: payments
     # {n} becomes a unique number.
@@ -34,7 +32,7 @@ func (a *Tester) initCommand() *cobra.Command {
 	flags := f.flags()
 	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", DisableFlagsInUseLine: true, Short: "write a first " + ConfigFile,
 		Long:    "init saves the flags and the command of a `mqlab test` in " + ConfigFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does. An existing file is never changed.\n`mqlab test --help-all` lists the flags.",
-		Example: "  mqlab init\n  mqlab init --sandbox --message 'task-{n}' -- python3 consumer.py",
+		Example: "  mqlab init\n  mqlab init --message 'task-{n}' -- python3 consumer.py",
 	}
 	c.RunE = exit.Interruptible(func(ctx context.Context, command []string) error {
 		text := exampleTest
@@ -49,7 +47,7 @@ func (a *Tester) initCommand() *cobra.Command {
 			if err := a.learn(ctx, &f, flags); err != nil {
 				return err
 			}
-			if len(f.probes) == 0 && len(f.mocks) > 0 { // a mock alone would make it the only probe
+			if len(f.probes) == 0 && f.defaultProbe() == labs.ProbeMock { // a mock alone would make it the only probe
 				f.probes, flags.Lookup("probe").Changed = []string{string(labs.ProbeMock), string(labs.ProbeState)}, true
 			}
 			checked := f // complete reads the message's file, and fills in defaults
@@ -85,6 +83,7 @@ func (f *testFlags) entry(flags *pflag.FlagSet) string {
 	flags.VisitAll(func(flag *pflag.Flag) {
 		switch list, repeats := flag.Value.(pflag.SliceValue); {
 		case !flag.Changed, flag.Name == "dry": // a saved dry run would pass without any fault
+		case flag.Name == "sandbox": // has no effect
 		case flag.Name == "split": // a saved part would pass without the others
 		case flag.Name == "broker" && len(f.broker) == 0:
 		case flag.Name == "login":

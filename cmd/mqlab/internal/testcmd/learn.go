@@ -47,8 +47,7 @@ func (a *Tester) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) 
 	return err
 }
 
-// lacksGroup is false for a test in place, where a released command may rely on the default group.
-func (f *testFlags) lacksGroup() bool { return f.sandbox && f.topic != "" && f.group == "" }
+func (f *testFlags) lacksGroup() bool { return f.topic != "" && f.group == "" }
 
 // Note hides the secrets in a line of the survey, which may quote the program.
 func (l *learner) Note(format string, args ...any) {
@@ -76,7 +75,7 @@ var lineBreaks = strings.NewReplacer("\n", `'$'\n''`, "\r", `'$'\r''`, "\t", `'$
 func (l *learner) sketch() *labs.Lab {
 	f := l.test
 	test := &labs.Test{Command: f.command, Env: f.env, Servers: f.servers, Setup: f.setup, Mocks: f.mocks, Create: f.create}
-	test.Sandbox, test.Copies, test.Reach = f.sandbox, f.copies, f.reach
+	test.Copies, test.Reach = f.copies, f.reach
 	return &labs.Lab{Scenario: labs.Scenario{Test: test}}
 }
 
@@ -181,7 +180,7 @@ func flagsOf(d brokers.Driver, s wire.Subscription) []string {
 
 type surveyRun func(survey.Program, brokers.Driver, brokers.Address, wire.Protocol) error
 
-// survey runs the program on a simulated broker, where it can take nobody's messages.
+// survey runs the program on a private broker of the kind that the test will get.
 func (l *learner) survey(ctx context.Context, run surveyRun) (d brokers.Driver, err error) {
 	lab, err := l.sketch().Expanded(os.LookupEnv)
 	if err != nil {
@@ -205,15 +204,15 @@ func (l *learner) survey(ctx context.Context, run surveyRun) (d brokers.Driver, 
 		return nil, err
 	}
 	o.Note = func(string) {}
-	simulated, _ := compose.ParseChoices(products.Registry(), []string{compose.Embedded}) // a valid choice
-	broker, err := o.OpenOwn(ctx, d.Name(), simulated)
+	choices, _ := compose.ParseChoices(products.Registry(), l.test.broker) // checkEarly has reported any error
+	broker, err := o.OpenForTest(ctx, d.Name(), choices, compose.TestNeeds{Disposable: l.test.disposable})
 	if err != nil {
 		return nil, err
 	}
 	defer func() { l.Mention(broker.Release()) }()
 	protocol := *products.ProtocolOf(d.Name())
 	protocol.Login = cmp.Or(l.test.login, protocol.Login)
-	if err := world.SetUp(ctx, &p, protocol, broker.Origin().Address.URL()); err != nil {
+	if err := world.SetUp(ctx, protocol, broker.Origin().Address.URL()); err != nil {
 		return nil, err
 	}
 	return d, run(p, d, broker.Origin().Address, protocol)
@@ -232,7 +231,7 @@ func (l *learner) product(ctx context.Context, p *survey.Program, world *survey.
 		return products.Drivers()[0], nil // the address has the scheme of a product, so the program cannot choose
 	}
 	none := *products.ProtocolOf(brokers.NoProduct)
-	err := world.SetUp(ctx, p, none, &url.URL{})
+	err := world.SetUp(ctx, none, &url.URL{})
 	if proxy := p.Fence.Broker; proxy != nil && proxy.Sought() != 0 {
 		l.Mention(world.Stop()) // the set-up runs again, and a migration may need empty servers
 		return products.At(proxy.Sought()), world.Start(ctx, p)

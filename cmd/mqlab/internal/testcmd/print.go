@@ -55,8 +55,7 @@ func describeWaits(waits []history.Wait) (lines []string) {
 
 // endedAtFailedRun reports whether the clues are those of a run that has ended the test.
 func endedAtFailedRun(t *testreport.Test) bool {
-	blocked := t.Lab.Scenario.Test.Sandbox && t.History.Course.Obstacle != ""
-	return blocked || t.BaselineFailed()
+	return t.History.Course.Obstacle != "" || t.BaselineFailed()
 }
 
 // explain prints the notes of a finished test, and the clues to a failed set-up.
@@ -99,7 +98,7 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 }
 
 func (a *Tester) adviseOnSchema(t *testreport.Test, clues explore.Clues) {
-	if clues.InSQL && t.Lab.Scenario.Test.Sandbox {
+	if clues.InSQL && !t.Lab.Scenario.Test.InContainer() {
 		a.Note("  if a table is missing, start your development database, or add --copy URL or --setup 'MIGRATION COMMAND'")
 	}
 }

@@ -16,9 +16,7 @@ var sqliteStatement = lazy.Regexp(`(?i)^[\s;\x{FEFF}]*($|--|/\*|(ALTER|ANALYZE|A
 // defaultProbe returns the probe of a test that names none. The calls to a mock need their own probe, unless an
 // experiment compares them with a reference.
 func (f *testFlags) defaultProbe() labs.ProbeKind {
-	sc := f.scenario([]string{string(labs.ProbeState)})
-	sc.SetMessage(labs.Placeholder) // @FILE and --replace are not read yet
-	if len(f.mocks) > 0 && sc.Way() != labs.InExperiments {
+	if len(f.mocks) > 0 && f.compose+f.image != "" {
 		return labs.ProbeMock
 	}
 	return labs.ProbeState

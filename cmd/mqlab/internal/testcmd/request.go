@@ -46,16 +46,16 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 		"'PORT: COMMAND'; {port} in COMMAND is replaced by a free port, to which mqlab leads the connections to PORT; "+
 		"a database takes settings, as in 'postgres wal_level=logical'")
 	s.StringArrayVar(&r.reach, "reach", nil,
-		"let a program in the sandbox, or the worker of a job queue, connect to `HOST:PORT` or a Unix socket; mqlab refuses all servers that no flag names")
-	s.BoolVar(&r.sandbox, "sandbox", false,
-		"run on private copies of the program's databases and files, with a closed network; the test changes nothing outside, except what --reach names")
+		"let the program use, and change, the real server at `HOST:PORT` or a Unix socket; mqlab refuses all servers that no flag names")
+	s.BoolVar(&r.sandbox, "sandbox", true, "has no effect, because every test runs in the sandbox")
+	s.Lookup("sandbox").Hidden = true
 	s.StringArrayVar(&r.copies, "copy", nil, "copy the database or schema registry at `URL` into the sandbox, with the login in that URL (default: the program's own, if it is on this machine)")
 	s.DurationVar(&r.wait, "wait", 0, "how long the program gets to settle (default: 10m of skipped time; for a missing job 24h, or 2m of real time)")
 	s.BoolVar(&r.realTime, "real-time", false, "never skip time")
 	s.BoolVar(&r.noQuickStart, "no-quick-start", false,
-		"in the sandbox, give the JVM no quick-start flags, and keep no compiled code of the JVM, Python or Node between starts")
+		"give the JVM no quick-start flags, and keep no compiled code of the JVM, Python or Node between starts")
 	s.BoolVar(&r.disposable, "disposable", false,
-		"the program's databases and files exist only for the test, so do not protect the data that they held before it")
+		"the servers of --reach exist only for the test, so do not protect their older data; also use an empty Kafka at the URL of --broker")
 	s.StringVar(&r.setup, "setup", "", "run `COMMAND` once, when the servers are up and before the program starts")
 }
 

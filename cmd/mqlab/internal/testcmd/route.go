@@ -55,12 +55,10 @@ func (a *Tester) adviseOnRoutes(t *testreport.Test, clues explore.Clues) {
 	}
 	given, name := sc.WithSample(labs.Fixture{Route: sc.Test.Route}, 0).Route, sc.Destination.Name()
 	unnamed := given == message.Route{}
-	_, isAlias := message.OfAlias(name)
-	automatic := sc.Test.Sandbox || isAlias || routes[0].Tag != ""
 	switch {
 	case clues.Bypassed:
 		a.Note("  the program does not bind %s to the samples' exchange %s, so they were sent as it listens", name, given.Exchange)
-	case unnamed && automatic && len(routes) == 1:
+	case unnamed && len(routes) == 1:
 		a.Note("  the messages were sent as the program listens: %s", source.Shell(routes[0].Flags()...))
 		a.adviseOnPatterns(routes)
 	case t.BaselineFailed() && !slices.Contains(routes, given):
@@ -69,7 +67,7 @@ func (a *Tester) adviseOnRoutes(t *testreport.Test, clues explore.Clues) {
 			a.Note("    %s", commandWith(t.Lab, r.Flags()))
 		}
 		a.adviseOnPatterns(routes)
-	case unnamed && automatic && routes[0].Tag == "":
+	case unnamed && routes[0].Tag == "":
 		a.Note("  %s has %d bindings; if the handler depends on them, test each, as with %s", name, len(routes), source.Shell(routes[0].Flags()...))
 	}
 }

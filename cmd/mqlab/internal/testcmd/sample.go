@@ -25,7 +25,6 @@ func (f *testFlags) readSamples() (err error) {
 	if f.recorded, err = samples.Read(f.sample); err != nil {
 		return exit.Usagef("--sample: %w", err)
 	}
-	f.sandbox = true
 	if name := f.recorded.Broker; name != "" {
 		if _, err := products.Registry().Driver(name); err != nil {
 			return exit.Usagef("--sample: %s: %w", f.sample, err)

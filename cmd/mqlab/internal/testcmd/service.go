@@ -32,7 +32,7 @@ func (a *Tester) enter(ctx context.Context, o *compose.Opener, t *explore.Test) 
 	}
 	test, e := t.Lab.Scenario.Test, &entered{}
 	e.stack, err = o.Providers[compose.Container].(*container.Provider).Up(ctx, o, container.Service{
-		Name: test.Compose, File: test.ComposeFile, Image: test.Image, Command: test.Command, Product: t.Lab.Product, Sandbox: test.Sandbox,
+		Name: test.Compose, File: test.ComposeFile, Image: test.Image, Command: test.Command, Product: t.Lab.Product,
 		Wrapper:    []string{container.Program, "inside", insideWait},
 		Executable: func(architecture string) ([]byte, error) { return linux.Executable(o.Program[0], architecture) },
 	})

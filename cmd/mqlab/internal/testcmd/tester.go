@@ -25,7 +25,6 @@ type Tester struct {
 	// WritePage writes the file of --report.
 	WritePage func(t *testreport.Test, file string) error
 
-	advised  sync.Once
 	surveyed sync.Map // the lines about the sandbox that the search for the queue has printed
 }
 

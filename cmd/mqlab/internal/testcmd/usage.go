@@ -11,11 +11,11 @@ import (
 // flagGroup names the flags with a common purpose.
 type flagGroup struct{ title, names string }
 
-// firstFlags lists what a first test in the sandbox may need.
+// firstFlags lists what a first test may need.
 func firstFlags() []flagGroup {
 	return []flagGroup{
 		{"The message", "message sample header request send queue topic group"},
-		{"The program's world", "sandbox env copy setup mock server broker"},
+		{"The program's world", "env copy setup mock server broker"},
 		{"The test", "dry fail-fast budget strict ignore timeout verbose report"},
 	}
 }
@@ -25,9 +25,8 @@ func allFlags() []flagGroup {
 	return []flagGroup{
 		{"Messages and requests", "message sample request send next key header replace seed retry"},
 		{"Their destination", "queue topic group exchange routing-key tag create partitions"},
-		{"The program and its servers", "sandbox broker env server copy setup mock reach compose compose-file image login"},
-		{"What to check", "invariant event ordered idempotency-key ignore ignore-events"},
-		{"Mainly for a test without --sandbox", "probe disposable"},
+		{"The program and its servers", "broker env server copy setup mock reach disposable compose compose-file image login"},
+		{"What to check", "probe invariant event ordered idempotency-key ignore ignore-events"},
 		{"Your deployment", "assume instances stop stop-signal stop-grace"},
 		{"Which faults run", "dry all fail-writes only skip fail-fast budget split"},
 		{"Which failures count", "strict allow accept waive require-safe"},
@@ -61,9 +60,9 @@ func showFullHelp(c *cobra.Command) error {
 const testHelp = `test takes your unmodified program through crashes, errors, resends and second instances, and checks
 that every message is handled exactly once. It finds the program's broker and queue by itself.
 
-Use --sandbox. The program then gets private copies of its PostgreSQL, MySQL, MongoDB, Redis and files,
-and can reach no other server. Each fault is compared with a run of the same messages without it,
-except with --compose or --image.
+The program runs in a sandbox: it gets private copies of its PostgreSQL, MySQL, MongoDB, Redis and
+files, and can reach no other server. Each fault is compared with a run of the same messages without
+it. With --compose or --image it is not, so the best verdict there is PASSED.
 
 Without a message or a command, test runs the tests in ` + ConfigFile + `; see mqlab init.`
 
@@ -78,18 +77,13 @@ order, malformed, poison, hang, effects or broker. A fault that loses or repeats
 your deployment rules its hazard out, say so with --assume, and the failure becomes a condition of SAFE.
 A program that a bad message only blocks gets a condition too. --strict makes conditions fail the test.
 
-Without --sandbox, the program uses its own databases, and the test's rows stay there. Each fault gets new
-messages, so they need {n}. --probe then says where their work is.
+mqlab needs Linux and the permission to trace. Without them, it does not start the program.`
 
-On Linux with permission to trace, mqlab redirects the program's broker connections to its proxy.
-Otherwise the proxy takes the broker's usual port if that port is free, and mqlab replaces every
-broker address in the program's environment.`
-
-const testExamples = `  mqlab test --sandbox --message '{"order_id": "order-{n}", "amount": 100}' -- python3 consumer.py
+const testExamples = `  mqlab test --message '{"order_id": "order-{n}", "amount": 100}' -- python3 consumer.py
   mqlab test --sample sample.yaml -- ./orders
-  mqlab test --sandbox --request 'POST http://localhost:8080/pay' --message '{"order": "order-{n}"}' \
+  mqlab test --request 'POST http://localhost:8080/pay' --message '{"order": "order-{n}"}' \
     --broker rabbitmq=auto -- python3 app.py
-  mqlab test --sandbox --server redis --send 'node add-job.js {n}' -- node worker.js`
+  mqlab test --server redis --send 'node add-job.js {n}' -- node worker.js`
 
 const moreTestExamples = `  mqlab test --queue payments --message 'order-{n}' --probe 'exec: cat /data/done' --compose worker
   mqlab test --shard 1/4 --json shard-1.json

@@ -17,14 +17,13 @@ export MQLAB_STATE=$PWD/state MQLAB_BROKER= NO_PROXY='*' no_proxy='*' BUG=
 # mqlab leaves its report, its exit code and its times for the runner.
 mqlab() {
   local code=0 arguments=("${@:2}") TIMEFORMAT='%R %U %S' LC_NUMERIC=C
-  ! sandboxed || drop_probes "${@:2}"
+  drop_probes "${@:2}"
   { time timeout --foreground -s INT -k 40 "$LIMIT" "$MQLAB" "$1" --json report.json "${flags[@]}" "${arguments[@]}" 2>&1; } 2>times ||
     code=$?
   echo $code >exit-code
 }
 
-# With the runner's flag --sandbox, a case runs without its probes, unless it sets KEEP_PROBES.
-sandboxed() { [[ " ${flags[*]} " == *' --sandbox '* ]]; }
+# A case runs without its probes, unless it sets KEEP_PROBES.
 drop_probes() {
   [ -z "${KEEP_PROBES:-}" ] || return 0
   arguments=()
@@ -35,14 +34,8 @@ drop_probes() {
 }
 rabbitmq() { mqlab test --broker "rabbitmq=$BROKER" --env 'AMQP=${broker.url}' "$@"; }
 kafka() { mqlab test --broker "kafka=$BROKER" --env 'KAFKA=${broker.host}:${broker.port}' "$@"; }
-# lab FILE runs a saved test. A lab asks for the sandbox with a key, and not with a flag.
-lab() {
-  local flag others=()
-  ! sandboxed || sed -i 's/^test:$/&\n  sandbox: true/' "$1"
-  for flag in "${flags[@]}"; do [ "$flag" = --sandbox ] || others+=("$flag"); done
-  local flags=("${others[@]}")
-  mqlab run "$1" --broker "$BROKER"
-}
+# lab FILE runs a saved test.
+lab() { mqlab run "$1" --broker "$BROKER"; }
 ORDER='{"id": "order-{n}"}'
 
 # compile FILE compiles a Java program with the libraries of pom.xml. JAVA then starts a class.
@@ -64,8 +57,8 @@ serve() {
   done
 }
 
-# mock_provider replaces the payment provider of start_sinks in the sandbox, which refuses that server.
-mock_provider() { ! sandboxed || flags+=(--mock "127.0.0.1:$PSP_PORT"); }
+# mock_provider replaces the payment provider of start_sinks, because the sandbox refuses that server.
+mock_provider() { flags+=(--mock "127.0.0.1:$PSP_PORT"); }
 start_sinks() { serve "$SMTP_PORT" python -m sinks; }
 
 # start_postgres [tls] starts a server that mqlab takes for the user's own, and applies schema.sql.
@@ -98,12 +91,10 @@ start_mariadb() {
   mariadb --no-defaults -h127.0.0.1 -P"$DB_PORT" -e 'CREATE DATABASE shop; CREATE TABLE shop.seen (id varchar(64) PRIMARY KEY)'
 }
 
-# start_production [tls] starts the servers around a service. In the end, audit.sql checks the business
-# rules without mqlab. The sandbox leaves no data to check.
+# start_production [tls] starts the servers around a service.
 start_production() {
   mkdir logs
   export OTLP=http://127.0.0.1:$OTLP_PORT
   start_postgres "$@"
   start_sinks
-  sandboxed || at_exit "sql -F ': ' -f audit.sql | sed 's/^/audit: /'"
 }

@@ -59,9 +59,8 @@ cases:
       mqlab test --broker "rabbitmq=$BROKER"
   booking-lost-beside-the-probe:
     why: The probe lists only the receipts. A receipt is also the marker, so a crash after it loses the booking.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'receipts.py:17'}
     # Two instances can also both find no receipt, and both book the payment.
-    sandbox: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'receipts.py:17', also: [raced]}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'receipts.py:17', also: [raced]}
     run: |
       start_postgres
       KEEP_PROBES=1 BUG=receipt-first orders --probe 'dir: done' -- python receipts.py

@@ -3,7 +3,7 @@ prepare: |
   mkdir done
   orders() { rabbitmq --queue orders --message "$ORDER" --fail-fast "$@"; }
   topology() { rabbitmq --message 'order-{n}' --fail-fast "${@:2}" -- python topologies.py "$1"; }
-  charging() { orders --sandbox --mock customers.test=customers.json --mock payments.test -- python ask_then_charge.py; }
+  charging() { orders --mock customers.test=customers.json --mock payments.test -- python ask_then_charge.py; }
 cases:
   asks-then-charges-twice:
     why: A crash before the ack repeats the charge, which has no idempotency key.
@@ -16,7 +16,7 @@ cases:
   dials-own-port:
     why: The work is idempotent. The only refused connection goes to the program's own port, before it listens.
     truth: {verdict: SAFE}
-    run: orders --sandbox -- python own_port.py
+    run: orders -- python own_port.py
   setup-declares-queues:
     why: A separate command declares the queues, at a fixed address. The work is idempotent, and its event is confirmed.
     truth: {verdict: SAFE}
@@ -55,18 +55,13 @@ cases:
   own-events-from-latest:
     why: Both listeners commit after their work. Their groups have offsets in production, so "latest" skips nothing.
     truth: {verdict: SAFE}
-    run: kafka --sandbox --topic orders --create invoices --message 'order-{n}' --fail-fast -- python own_events.py
+    run: kafka --topic orders --create invoices --message 'order-{n}' --fail-fast -- python own_events.py
   migration-without-address:
     why: A crash before the ack stores the sale twice. The first command must stop, because its migration has no address.
     truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'sales.py:11'}
     run: |
       unset DATABASE_URL; echo postgres://postgres@127.0.0.1/postgres >settings
-      migrated() { orders --server postgres --setup 'psql "$DATABASE_URL" -f schema.sql' --only 'before the ack' -- python sales.py settings; }
-      if ! sandboxed; then # the sandbox finds the address itself
-        migrated 2>&1 | grep 'DATABASE_URL: is not set'
-        export DATABASE_URL=$(cat settings)
-      fi
-      migrated
+      orders --server postgres --setup 'psql "$DATABASE_URL" -f schema.sql' --only 'before the ack' -- python sales.py settings
   password-in-settings-file:
     why: A crash before the ack stores the sale twice.
     truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'sales.py:11'}
@@ -75,14 +70,13 @@ cases:
       sql -c "ALTER ROLE app PASSWORD 'only-for-tests'"
       echo 'host all all 127.0.0.1/32 md5' >"$(sql -c 'SHOW hba_file')"; sql -c 'SELECT pg_reload_conf()'
       echo "${PG/@/:only-for-tests@}" >settings
-      ! sandboxed || flags+=(--copy "$(cat settings)") # as mqlab asks
+      flags+=(--copy "$(cat settings)") # as mqlab asks
       orders --only 'before the ack' -- python sales.py settings
   binary-number-id:
     why: A crash before the ack stores the refund twice.
     truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'binary_id.py:9'}
     run: |
       printf '\0\0\0\0\x07\x5b\xcd\x15' >sample.bin
-      sandboxed || flags+=(--replace 123456789) # the sandbox takes the message as it is
       rabbitmq --queue orders --message @sample.bin --only 'before the ack' -- python binary_id.py
   request-in-three-writes:
     why: One idempotent upsert precedes the ack.

@@ -3,11 +3,11 @@
 prepare: |
   mkdir done
   export PG=postgres://app@127.0.0.1/app
-  orders() { rabbitmq --sandbox --queue orders --message "$ORDER" --fail-fast "$@"; }
+  orders() { rabbitmq --queue orders --message "$ORDER" --fail-fast "$@"; }
   on_postgres() { orders --server postgres --setup 'psql -q "$PG" -f schema.sql' "$@"; }
-  notices() { kafka --sandbox --topic orders --group shop --message 'order-{n}' --fail-fast -- python transacted_topic.py; }
+  notices() { kafka --topic orders --group shop --message 'order-{n}' --fail-fast -- python transacted_topic.py; }
   worker() {
-    mqlab test --sandbox --server redis --send 'redis-cli RPUSH orders order-{n}' --fail-fast "$@" -- python counting_worker.py
+    mqlab test --server redis --send 'redis-cli RPUSH orders order-{n}' --fail-fast "$@" -- python counting_worker.py
   }
 cases:
   uncommitted-insert:

@@ -1,7 +1,7 @@
 # Defects that an earlier or a later fault in the same world could hide. Only an error brings them out, so they come late
 # in a test, when the chains have begun.
 prepare: |
-  orders() { rabbitmq --sandbox --queue orders --message "$ORDER" "$@"; }
+  orders() { rabbitmq --queue orders --message "$ORDER" "$@"; }
 cases:
   retry-moves-deadline:
     why: After an error, the retry stores a deadline that is half an hour early. A chain skips more time than that.

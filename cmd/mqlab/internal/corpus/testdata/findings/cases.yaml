@@ -2,8 +2,8 @@
 prepare: |
   mkdir done
   export REDIS_PORT=6379
-  orders() { rabbitmq --sandbox --queue orders --message "$ORDER" "$@"; }
-  on_redis() { mqlab test --sandbox --server redis "$@"; }
+  orders() { rabbitmq --queue orders --message "$ORDER" "$@"; }
+  on_redis() { mqlab test --server redis "$@"; }
   sqlite() { python -c 'import sqlite3, sys; sqlite3.connect("shop.db").executescript(sys.argv[1])' "$1"; }
 cases:
   earlier-message-comes-again:
@@ -11,7 +11,7 @@ cases:
     truth: {verdict: NOT SAFE, hazard: crash, cause: uncommitted, line: 'scans.py:17'}
     run: |
       start_postgres
-      kafka --sandbox --copy "$PG" --topic scans --group depot --message 'parcel-{n}' --fail-fast -- python scans.py
+      kafka --copy "$PG" --topic scans --group depot --message 'parcel-{n}' --fail-fast -- python scans.py
   redelivery-harms-thrice:
     why: After a crash behind the commit, the notice is missing, "created" becomes "updated", and the row loses a label.
     truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost, line: 'devices.py:14'}
@@ -62,4 +62,4 @@ cases:
     run: |
       cp "$TESTDATA/../../../../../docs/examples/shop/consumer.py" .
       echo 'messages: [{body: "{\"id\": \"A-17\", \"amount\": 250}"}]' >sample.yaml
-      mqlab test --sandbox --broker "$BROKER" --sample sample.yaml --fail-fast -- python consumer.py
+      mqlab test --broker "$BROKER" --sample sample.yaml --fail-fast -- python consumer.py

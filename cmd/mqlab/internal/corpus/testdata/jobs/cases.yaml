@@ -51,8 +51,7 @@ cases:
     run: BUG=no-claim on_stream -- python streams.py
   streams-timed-ack:
     why: A timer acknowledges the entries, so a crash repeats their lines. Without a fault, nothing is repeated.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'timed_ack.py:18'}
-    sandbox: {verdict: NOT SAFE, hazard: crash, cause: uncommitted, line: 'timed_ack.py:18'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: uncommitted, line: 'timed_ack.py:18'}
     run: |
       on_redis --setup "$CLI XGROUP CREATE orders shop 0 MKSTREAM" --send "$CLI XADD orders '*' id order-{n}" \
         --probe 'file: ledger.txt' --fail-fast -- python timed_ack.py

@@ -8,7 +8,7 @@ prepare: |
       INSERT INTO payments SELECT $2, seq % 1000, seq % 500 FROM $1;
       INSERT INTO accounts SELECT seq + 6, 0 FROM $1 WHERE seq <= 300000;"
   }
-  orders() { rabbitmq --sandbox --queue orders --message "$ORDER" "$@" -- python big_ledger.py; }
+  orders() { rabbitmq --queue orders --message "$ORDER" "$@" -- python big_ledger.py; }
   on_postgres() {
     start_postgres
     schema "generate_series(1, $ROWS) seq" "'old-' || seq" | sql

@@ -10,7 +10,7 @@ prepare: |
   tally() {
     start_postgres
     sql -c 'CREATE TABLE tally (orders int); INSERT INTO tally VALUES (0)'
-    rabbitmq --sandbox --queue orders --message "$ORDER" "$@" -- python tally.py
+    rabbitmq --queue orders --message "$ORDER" "$@" -- python tally.py
   }
   victim() {
     start_mariadb
@@ -57,7 +57,7 @@ cases:
   clean-up-meets-broken-connection:
     why: After an outage, one entry stays until the next start. Its order is stored, and later entries go. A data error ends the program.
     truth: {verdict: SAFE, conditions: [poison]}
-    run: start_postgres; rabbitmq --sandbox --queue orders --message "$ORDER" -- python in_flight.py
+    run: start_postgres; rabbitmq --queue orders --message "$ORDER" -- python in_flight.py
   victim-repeats-the-statement:
     why: After a deadlock only the failed statement is repeated, although the server has rolled back the entry too.
     truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'victim.py:18'}

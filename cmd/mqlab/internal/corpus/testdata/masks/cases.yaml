@@ -2,14 +2,14 @@
 # the sandbox.
 prepare: |
   export PG=postgres://app@127.0.0.1/app
-  orders() { rabbitmq --sandbox --queue orders --message "$ORDER" --fail-fast "$@"; }
+  orders() { rabbitmq --queue orders --message "$ORDER" --fail-fast "$@"; }
   on_postgres() { orders --server postgres --setup 'psql -q "$PG" -f schema.sql' "$@"; }
   with_session() { orders --server redis --seed 'exec: redis-cli SET session:order-{n} signed-in EX 2592000' "$@"; }
   with_cache() { orders --server redis --seed 'exec: redis-cli SET order-list outdated' "$@"; }
   with_key() { on_postgres --seed "$PG: INSERT INTO api_keys VALUES ('order-{n}')" "$@"; }
   with_upload() { orders --seed 'exec: mkdir -p uploads; echo "card,4242" >uploads/order-{n}.csv' "$@"; }
   payments() {
-    mqlab test --sandbox --request "POST http://127.0.0.1:$HTTP_PORT/" --retry --message '{"id": "order-{n}", "state": "failed"}' \
+    mqlab test --request "POST http://127.0.0.1:$HTTP_PORT/" --retry --message '{"id": "order-{n}", "state": "failed"}' \
       --next '{"id": "order-{n}", "state": "paid"}' "$@"
   }
 cases:
@@ -40,7 +40,7 @@ cases:
   stale-sales-on-kafka:
     why: The same, but a timer commits both messages at once.
     truth: {verdict: NOT SAFE, hazard: errors, cause: total-missed, line: 'day_total.py:19'}
-    run: BUG=1 kafka --sandbox --topic orders --group shop --message 'order-{n}' --fail-fast -- python day_total.py kafka
+    run: BUG=1 kafka --topic orders --group shop --message 'order-{n}' --fail-fast -- python day_total.py kafka
   stale-sales-fixed:
     why: An error ends the program, and the redelivery computes the sum.
     truth: {verdict: SAFE}

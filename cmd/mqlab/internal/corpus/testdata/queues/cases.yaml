@@ -28,7 +28,7 @@ cases:
     why: The ack is late, the key is unique, and the task of a dead pool process is requeued.
     truth: {verdict: SAFE}
     run: |
-      ! sandboxed || flags+=(--ignore-events 'celeryev/*') # its heartbeats count the tasks, as a total of the work would
+      flags+=(--ignore-events 'celeryev/*') # its heartbeats count the tasks, as a total of the work would
       rabbitmq --queue celery --send 'AMQP=${broker.url} python invoices.py order-{n}' \
         --probe 'shop.db: SELECT id FROM orders' -- celery -A invoices worker --concurrency=2
   charge-stable-key:
@@ -37,8 +37,7 @@ cases:
     run: queue --mock "localhost:$PSP_PORT" -- python charge.py
   charge-key-per-attempt:
     why: Each redelivery charges the card under a new key. The probe sees only the row.
-    truth: {verdict: NOT SAFE, hazard: effects, cause: post-repeated, line: 'charge.py:19'}
-    sandbox: {verdict: NOT SAFE, hazard: crash, cause: post-repeated, line: 'charge.py:19'} # the call is a part of the work
+    truth: {verdict: NOT SAFE, hazard: crash, cause: post-repeated, line: 'charge.py:19'} # the call is a part of the work
     run: start_sinks; mock_provider; BUG=key-per-attempt on_sqlite --strict=effects -- python charge.py
   charge-changing-body:
     why: The body has the time, so the provider refuses the key of each redelivery, and the exception ends the program.
@@ -139,8 +138,7 @@ cases:
       queue --probe "mysql://app@127.0.0.1:$DB_PORT/shop: SELECT id FROM ledger" -- python maria_ddl.py
   mongo-marker-then-inc:
     why: After a crash between the marker and the update, the redelivery is skipped.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'mongo_marker.py:16'}
-    sandbox: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'mongo_marker.py:16'} # all messages share the document
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'mongo_marker.py:16'} # all messages share the document
     quick: true
     run: |
       mkdir data; at_exit 'rm -r data'

@@ -48,8 +48,7 @@ cases:
     run: BUG=any-error-is-duplicate created
   stock-right-tls:
     why: The right service, with TLS to PostgreSQL.
-    truth: {verdict: SAFE}
-    sandbox: {verdict: SAFE, conditions: [poison]} # as without TLS, which the sandbox decrypts
+    truth: {verdict: SAFE, conditions: [poison]} # as without TLS, which the sandbox decrypts
     run: LINK=tls created
   stock-any-error-is-duplicate-tls:
     why: The swallowed error, with TLS to PostgreSQL.

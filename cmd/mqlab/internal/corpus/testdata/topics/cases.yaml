@@ -39,7 +39,7 @@ cases:
     truth: {verdict: SAFE}
     limit: 5m
     run: |
-      ! sandboxed || flags+=(--ignore checkpoints) # each start adds its position
+      flags+=(--ignore checkpoints) # each start adds its position
       on_kafka --create changelog --partitions 1 --instances 1 --probe "$ROWS" -- python changelog.py
   kafka-transactional-forwarder:
     why: The event and the offset are one transaction. A message that is sent again is forwarded again.

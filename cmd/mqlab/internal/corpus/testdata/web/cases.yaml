@@ -18,8 +18,7 @@ cases:
   late-failure-undoes-payment:
     why: The late webhook of a failed attempt overwrites the state "paid".
     source: https://github.com/NEARBuilders/nearmerch.com/issues/209
-    truth: {verdict: NOT SAFE, hazard: order, cause: erased, line: 'payment_states.py:18', also: [out-of-order]}
-    sandbox: {verdict: NOT SAFE, hazard: order, cause: out-of-order, line: 'payment_states.py:18'}
+    truth: {verdict: NOT SAFE, hazard: order, cause: out-of-order, line: 'payment_states.py:18'}
     run: BUG=any-state payment_states
   late-failure-undoes-payment-fixed:
     why: Each event changes only the states that may precede it.
@@ -27,8 +26,7 @@ cases:
     run: payment_states
   mail-line-by-line:
     why: The relay repeats a mail until the server has taken it, so a crash before its mark sends the mail twice. It has no timeout.
-    truth: {verdict: SAFE, conditions: [effects, hang]}
-    sandbox: {verdict: NOT SAFE, hazard: effects, cause: post-repeated, line: 'mail.py:30'} # an extra mail always counts
+    truth: {verdict: NOT SAFE, hazard: effects, cause: post-repeated, line: 'mail.py:30'} # an extra mail always counts
     run: |
       KEEP_PROBES=1 call --server "$SMTP_PORT: python -m sinks" --message 'order-{n}' --instances 1 \
         --probe 'shop.db: SELECT id FROM orders' --probe 'exec: touch mails.txt; sort -u mails.txt' -- python mail.py
@@ -67,9 +65,8 @@ cases:
   webhook-without-event-id:
     why: Two deliveries at once both pass the check.
     source: https://github.com/PrestaShopCorp/ps_checkout/pull/1548
-    truth: {verdict: NOT SAFE, hazard: resend, cause: copied, line: 'webhook.py:21'}
     # A crash between the two inserts also loses the payment.
-    sandbox: {verdict: NOT SAFE, hazard: resend, cause: copied, line: 'webhook.py:21', also: [skipped]}
+    truth: {verdict: NOT SAFE, hazard: resend, cause: copied, line: 'webhook.py:21', also: [skipped]}
     run: BUG=no-event-id webhook
   webhook-without-event-id-fixed:
     why: The event's ID, the purchase and the payment are one transaction.
