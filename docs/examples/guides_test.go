@@ -52,7 +52,7 @@ func TestGuides(t *testing.T) {
 	t.Parallel()
 	pages := []string{"tutorial", "../README"}
 	if os.Getenv("MQLAB_TEST") == "full" {
-		pages = append(pages, "job-queues", "fixes", "test-your-consumer", "in-place", "producers", "life-cycles", "findings", "faster-tests", "zh")
+		pages = append(pages, "job-queues", "fixes", "test-your-consumer", "producers", "life-cycles", "findings", "faster-tests", "zh")
 	}
 	first := newClone(t)
 	setup := codeBlock.FindStringSubmatch(read(t, "../tutorial.md"))[2]

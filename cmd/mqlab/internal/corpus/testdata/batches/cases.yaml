@@ -1,5 +1,4 @@
-# Work that is never committed, and defects that only a batch has. Only experiments look for them, so the cases always
-# run in the sandbox.
+# Work that is never committed, and defects that only a batch has.
 prepare: |
   mkdir done
   export PG=postgres://app@127.0.0.1/app

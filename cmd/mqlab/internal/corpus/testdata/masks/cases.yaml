@@ -1,5 +1,4 @@
-# Defects that a mask, an exemption or a later message could hide. Only a comparison can show them, so they always run in
-# the sandbox.
+# Defects that a mask, an exemption or a later message could hide.
 prepare: |
   export PG=postgres://app@127.0.0.1/app
   orders() { rabbitmq --queue orders --message "$ORDER" --fail-fast "$@"; }
