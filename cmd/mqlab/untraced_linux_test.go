@@ -1,15 +1,15 @@
 package main
 
 import (
-	"regexp"
+	"os"
 	"runtime"
-	"slices"
 	"strings"
 	"testing"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 )
 
@@ -32,21 +32,23 @@ func forbidPtrace(t *testing.T) {
 	}
 }
 
-// Without tracing the proxy's moments still find duplicates, and no program is SAFE.
-func TestWithoutTracing(t *testing.T) {
+// Without tracing, the program would reach the user's own broker and take real messages.
+func TestWithoutTracingNoProgramStarts(t *testing.T) {
 	t.Parallel()
 	forbidPtrace(t)
 	m := newMqlab(t)
-	brief := []string{"--wait", "2s", "--outage", "2s"} // time cannot skip
-	out, stderr := m.must(exit.Inconclusive, slices.Insert(m.testOf("transactional-dedupe"), 1, brief...)...)
-	if !regexp.MustCompile(`^mqlab cannot see the program's writes(?s:.*) --image IMAGE -- `).MatchString(stderr) {
-		t.Error(stderr)
-	}
-	if !regexp.MustCompile(`\n(INCONCLUSIVE|no verdict): crashes between writes were not tried: .*(ptrace|x86-64)`).MatchString(out) || !strings.Contains(out, "\nINCONCLUSIVE: ") {
-		t.Error(out)
-	}
-	m.must(exit.Violated, slices.Insert(m.testOf("no-dedupe"), 1, brief...)...)
-	if _, stderr := m.must(exit.Environment, slices.Insert(m.testOf("no-dedupe"), 1, "--sandbox")...); !strings.Contains(stderr, "must see every connection") {
-		t.Error(stderr)
+	const lab = "product: rabbitmq\nsummary: saved\ndestination: {queue: q}\nmessage: '{n}'\ntest: {command: [touch, started], probe: state}\n"
+	clitest.WriteFile(t, m.dir+"/saved.yaml", lab)
+	for _, command := range []string{
+		"test --dry --queue q --message {n} -- touch started",
+		"test --message {n} --setup ./setup -- touch started",
+		"init --message {n} -- touch started",
+		"record --broker rabbitmq -- touch started",
+		"run saved.yaml",
+	} {
+		out, stderr := m.must(exit.Environment, strings.Fields(command)...)
+		if _, err := os.Stat(m.dir + "/started"); err == nil || !strings.Contains(out+stderr, "Allow ptrace") {
+			t.Errorf("%s has started the program, or names no cure: %s%s", command, out, stderr)
+		}
 	}
 }

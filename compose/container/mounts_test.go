@@ -1,9 +1,11 @@
 package container
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -50,18 +52,19 @@ func userFolder(t *testing.T) string {
 	return dir
 }
 
-// engineWith imitates an engine whose container shop-db-1 runs with the given mount. Every image
+// engineWith imitates an engine whose container shop-db-1 runs with the given mounts. Every image
 // declares the volumes /store and /etc/secrets. The engine's volume "bound" leads to pgdata.
 func engineWith(t *testing.T, dir, mount string) *engine {
 	t.Helper()
 	answers := map[string]string{
 		"/containers/json": `[{"Names": ["/shop-db-1"], "Mounts": [` + mount + `]}]`,
 		"/volumes":         `{"Volumes": [{"Name": "bound", "Options": {"o": "bind", "device": "DIR/pgdata"}}]}`,
-		"/images/any/json": `{"Config": {"Volumes": {"/store": {}, "/etc/secrets": {}}}}`,
+		"/images/any/json": `{"Id": "any", "Config": {"Volumes": {"/store": {}, "/etc/secrets": {}}}}`,
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		answer := answers[strings.TrimPrefix(r.URL.Path, "/v1.44")]
+		_, _ = io.Copy(io.Discard, r.Body) // the copy of a folder
+		answer := cmp.Or(answers[strings.TrimPrefix(r.URL.Path, "/v1.44")], `{"Id": "any"}`)
 		fmt.Fprint(w, strings.ReplaceAll(answer, "DIR", dir)) //nolint:errcheck // the client reports a broken answer
 	}))
 	t.Cleanup(server.Close)
@@ -91,7 +94,7 @@ func start(t *testing.T, dir, file, running string) (services object, refusal er
 		t.Fatal(err)
 	}
 	for name := range child(sent, "volumes") {
-		if volume := child(child(sent, "volumes"), name); len(volume) != 1 || volume["labels"] == nil {
+		if volume := child(child(sent, "volumes"), name); volume["name"] != name && (len(volume) != 1 || volume["labels"] == nil) { // a copy has its own name
 			t.Errorf("the volume %s must have labels and no other key: %v", name, volume)
 		}
 	}
@@ -127,7 +130,14 @@ volumes:
   outside: {external: true, name: theirs}
 `
 
+func bindOf(source string) string { return `{"Type": "bind", "Source": "` + source + `", "RW": true}` }
+
+// A running container may be changing its files, so they are not copied.
 func TestDependencyGetsNoWritableBindMount(t *testing.T) {
+	var running []string
+	for _, path := range []string{"", "/pgdata", "/empty", "/missing", "/init", "/a$b", "/db.conf"} {
+		running = append(running, bindOf("DIR"+path))
+	}
 	dir := userFolder(t)
 	for mount, want := range map[string]string{
 		`"DIR/pgdata:/var/lib/postgresql/data:rw"`:                 "volume",
@@ -152,7 +162,7 @@ func TestDependencyGetsNoWritableBindMount(t *testing.T) {
 	} {
 		t.Run(mount, func(t *testing.T) {
 			file := "services:\n  worker: {image: any, depends_on: {db: {}}}\n  db: {image: any, volumes: [" + mount + "]}"
-			services, err := start(t, dir, file+userVolumes, "")
+			services, err := start(t, dir, file+userVolumes, strings.Join(running, ","))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -206,45 +216,17 @@ func TestServicesStillShareAReplacedFolder(t *testing.T) {
 	}
 }
 
-func TestTestedServiceMustNotWriteBesideARunningContainer(t *testing.T) {
-	bind := func(source string) string { return `{"Type": "bind", "Source": "` + source + `", "RW": true}` }
-	for name, c := range map[string]struct {
-		mount, running string
-		refused        bool
-	}{
-		"same folder":       {mount: "DIR/pgdata:/x", running: bind("DIR/pgdata"), refused: true},
-		"same file":         {mount: "DIR/db.conf:/x", running: bind("DIR/db.conf"), refused: true},
-		"parent":            {mount: "DIR:/x", running: bind("DIR/pgdata"), refused: true},
-		"child":             {mount: "DIR/pgdata/base:/x", running: bind("DIR/pgdata"), refused: true},
-		"missing child":     {mount: "DIR/link/new:/x", running: bind("DIR/pgdata"), refused: true},
-		"own symlink":       {mount: "DIR/link:/x", running: bind("DIR/pgdata"), refused: true},
-		"their symlink":     {mount: "DIR/pgdata:/x", running: bind("DIR/link"), refused: true},
-		"their volume":      {mount: "DIR/pgdata:/x", running: `{"Type": "volume", "Name": "bound"}`, refused: true},
-		"they only read":    {mount: "DIR/pgdata:/x", running: `{"Type": "bind", "Source": "DIR/pgdata"}`, refused: true},
-		"read-only":         {mount: "DIR/pgdata:/x:ro", running: bind("DIR/pgdata")},
-		"another folder":    {mount: "DIR/out:/x", running: bind("DIR/pgdata")},
-		"similar name":      {mount: "DIR/pgdata:/x", running: bind("DIR/pg")},
-		"device":            {mount: "/dev/null:/x", running: bind("/dev/null")},
-		"a host's monitor":  {mount: "DIR/out:/x", running: `{"Type": "bind", "Source": "/"}`},
-		"their tmpfs mount": {mount: "DIR/out:/x", running: `{"Type": "tmpfs", "RW": true}`},
+func TestTestedServiceWritesToCopies(t *testing.T) {
+	for mount, want := range map[string]string{
+		"DIR/pgdata:/x": "volume", "DIR/link/new:/x": "volume", "DIR:/x": "volume", "DIR/pgdata:/x:ro": "DIR/pgdata ro",
 	} {
-		t.Run(name, func(t *testing.T) {
-			dir := userFolder(t)
-			services, err := start(t, dir, `services: {worker: {image: any, volumes: ["`+c.mount+`"]}}`, c.running)
-			if (err != nil) != c.refused {
-				t.Fatalf("refused: %v, want %v", err, c.refused)
+		t.Run(mount, func(t *testing.T) {
+			services, err := start(t, userFolder(t), `services: {worker: {image: any, volumes: ["`+mount+`"]}}`, bindOf("DIR/pgdata"))
+			if err != nil {
+				t.Fatal(err)
 			}
-			if !c.refused {
-				if got := items(child(services, "worker")["volumes"])[0]; got != c.mount {
-					t.Errorf("the tested service gets %v, want its own mount", got)
-				}
-				return
-			}
-			folder, _, _ := strings.Cut(strings.Replace(c.mount, "DIR", dir, 1), ":")
-			for _, want := range []string{folder, "container shop-db-1", "docker stop shop-db-1", ":ro"} {
-				if !strings.Contains(err.Error(), want) {
-					t.Errorf("the error lacks %q: %v", want, err)
-				}
+			if _, got := firstMount(t, child(services, "worker")); got != want {
+				t.Errorf("the tested service gets %q, want %q", got, want)
 			}
 		})
 	}

@@ -94,7 +94,7 @@ func (s *Stack) copyMounts(ctx context.Context) error {
 		if m.service == p.tested && err != nil {
 			return fmt.Errorf("copy the mount %s: %w; add :ro to the mount, or use a named volume", m.source, err)
 		}
-		changing := m.service != p.tested && slices.ContainsFunc(used, func(u usedPath) bool { return u.path == source }) // a server's data
+		changing := m.service != p.tested && slices.Contains(used, source) // a server's data
 		copied[source] = copied[source] || err == nil && !changing
 	}
 	for _, m := range mounts {

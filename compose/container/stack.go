@@ -155,9 +155,6 @@ func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service,
 	if err := p.protect(labels, declared, o.Say); err != nil {
 		return err
 	}
-	if err := s.checkUnshared(ctx); err != nil {
-		return err
-	}
 	image, err := s.image(ctx, o, p.tested)
 	if err != nil {
 		return err
@@ -165,13 +162,13 @@ func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service,
 	if s.stop, err = p.takeStop(image.Config.StopSignal); err != nil {
 		return err
 	}
-	s.settings = append(p.settings(), image.Config.Env...)
+	s.imageID, s.settings = image.ID, append(p.settings(), image.Config.Env...)
 	p.wrap(service, image.Config.Entrypoint, image.Config.Cmd)
 	p.service()["container_name"] = s.name
 	if service.Executable == nil {
 		return nil
 	}
-	s.imageID, s.emulated = image.ID, p.emulation(architecture, image.Architecture)
+	s.emulated = p.emulation(architecture, image.Architecture)
 	p.mountProgram(p.service(), s.name)
 	if owner := p.leaveHost(o.Say); owner != nil {
 		owner["image"], owner["entrypoint"] = image.ID, literals(service.Wrapper)

@@ -61,15 +61,15 @@ func TestRealEngineServiceInCompose(t *testing.T) {
 func TestRealEngineServiceInImage(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
-	out, _ := m.Must(0, serviceTest("--image", "mqlab-local/mqlab:latest", "--", "role", "consumer", "--lab", "rabbitmq/consumer-crash")...)
-	if !strings.Contains(out, "\nSAFE: ") {
+	out, _ := m.Must(clitest.ExitInconclusive, serviceTest("--image", "mqlab-local/mqlab:latest", "--", "role", "consumer", "--lab", "rabbitmq/consumer-crash")...)
+	if !strings.Contains(out, "\n  --waive 'no reference'\nPASSED: ") {
 		t.Error(out)
 	}
 	checkEngineEmpty(m)
 }
 
 // bindFile has a dependency that reads an init script through each kind of mount, and writes to every
-// folder that it can.
+// folder that it can. The user's own container runs on the folder store, so the dependency must get it empty.
 const bindFile = `services:
   worker:
     image: mqlab-local/mqlab:latest
@@ -112,18 +112,14 @@ func TestRealEngineServiceLeavesTheUsersFoldersAlone(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	m.Must(0, serviceTest("--compose", "worker", "--dry")...)
-	for name, want := range map[string]bool{"out/orders.db": true, "store/x": false, "init/x": false, "new": false} {
-		if _, err := os.Stat(filepath.Join(m.Dir, name)); (err == nil) != want {
-			t.Errorf("%s must exist: %v; got %v", name, want, err)
-		}
-	}
 	theirs := "mqlab-test-" + rand.Text()
-	docker(t, "run", "--detach", "--name", theirs, "--volume", m.Dir+"/out:/x", os.Getenv("MQLAB_IMAGE_RABBITMQ"), "sleep", "600")
+	docker(t, "run", "--detach", "--name", theirs, "--volume", m.Dir+"/store:/x", os.Getenv("MQLAB_IMAGE_RABBITMQ"), "sleep", "600")
 	defer docker(t, "rm", "--force", theirs)
-	_, stderr := m.Must(clitest.ExitEnvironment, serviceTest("--compose", "worker", "--dry")...)
-	if !strings.Contains(stderr, "docker stop "+theirs) {
-		t.Errorf("the refusal does not name the container: %s", stderr)
+	m.Must(0, serviceTest("--compose", "worker", "--dry")...)
+	for _, name := range []string{"out", "store/x", "init/x", "new"} {
+		if _, err := os.Stat(filepath.Join(m.Dir, name)); err == nil {
+			t.Errorf("the test has created %s", name)
+		}
 	}
 	checkEngineEmpty(m)
 }

@@ -92,7 +92,9 @@ func TestConditionMustFailAlone(t *testing.T) {
 				p.InBackground(delay, func() { p.Store("done", id) })
 			}
 			inWorld(t, w, func(t *testing.T, e *Engine) {
-				e.Setup.Choice = history.Choice{Strict: []fault.Hazard{fault.Instances}, Only: []string{"sent twice", "during steady traffic"}}
+				e.Setup.Choice = history.Choice{
+					Strict: []fault.Hazard{fault.Instances}, Assume: []history.Assumption{"resend"}, Only: []string{"sent twice", "during steady traffic"},
+				}
 				e.Scenario.Settle = source.Duration(15 * time.Second)
 				runEngine(t, e).expect(t, want)
 			})

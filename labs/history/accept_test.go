@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -28,6 +29,29 @@ func TestAcceptFileWithAnyLineEnds(t *testing.T) {
 		}
 		if _, err := ReadKnown(source.File{Text: "# known" + end + "gone" + end}); err == nil || err.Error() == "" {
 			t.Errorf("with %q, a wrong line passes", end)
+		}
+	}
+}
+
+func TestALineAcceptsOnlyItsPlaces(t *testing.T) {
+	const fault = "before the ack"
+	for _, c := range []struct {
+		lines, harmed []string
+		accepted      bool
+	}{
+		{[]string{"lost: before the ack"}, []string{"payments"}, true},
+		{[]string{"lost: before the ack; in payments, totals.sum"}, []string{"payments"}, true},
+		{[]string{"lost: before the ack; in payments"}, []string{"payments", "totals.sum"}, false},
+		{[]string{"lost: before the ack; in payments", "lost: before the ack; in totals.sum"}, []string{"payments", "totals.sum"}, true},
+		{[]string{"lost: before the ack; in totals.count"}, []string{"totals.sum"}, false},
+		{[]string{"duplicated: before the ack; in payments"}, []string{"payments"}, false},
+		{[]string{"lost: after the ack; in payments"}, nil, false},
+		{[]string{"lost: before the ack; in REDACTED.sum"}, []string{"shop.sum"}, true},
+		{[]string{Known(fault, evidence.Lost, "a,  b.txt")}, []string{"a,  b.txt"}, true},
+	} {
+		choice := Choice{Accept: c.lines}
+		if by := choice.Tolerates(fault, evidence.Lost, c.harmed); (by != "") != c.accepted {
+			t.Errorf("%q and harm in %q: tolerated by %q", c.lines, c.harmed, by)
 		}
 	}
 }

@@ -19,7 +19,7 @@ func TestParseAcceptsAFileFromWindows(t *testing.T) {
 
 func TestParseNamesTheDamage(t *testing.T) {
 	for want, change := range map[string][2]string{
-		"schema 2, this mqlab reads 1":            {`"schema": 1`, `"schema": 2, "new": true`},
+		"schema 3, this mqlab reads 1 to 2":       {`"schema": 1`, `"schema": 3, "new": true`},
 		"line 2: invalid character":               {`"complete"`, `complete`},
 		"line 5: json: cannot unmarshal":          {`{"1": 1}`, `{"1": "once"}`},
 		`unknown field "stalled"`:                 {`"kind": "kill"`, `"kind": "kill", "stalled": {}`},

@@ -78,6 +78,7 @@ func TestAGoodMessageThatIsLostWithABadOneCounts(t *testing.T) {
 	} {
 		h := experiments()
 		h.Trials[1].Kind, h.Trials[1].Experiment.Shown[0]["1"] = c.kind.ID, 0
+		h.Setup.Choice.Assume = history.Assumptions()
 		c.change(&h.Messages[1])
 		if f := Findings(h)[1]; f.Outcome != evidence.Lost || f.Fails() != c.counts {
 			t.Errorf("%s: the finding is %+v", name, f)

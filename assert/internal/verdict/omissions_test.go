@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -32,6 +33,30 @@ func TestSafeNeedsACompleteAccount(t *testing.T) {
 		h := &history.History{State: c.state}
 		if o := OmissionsOf(h, append(hiddenByTLS(h), c.finding)); o.None() != c.complete {
 			t.Errorf("%s: the omissions are %+v", name, o)
+		}
+	}
+}
+
+func TestEachOmissionHasItsOwnWaiver(t *testing.T) {
+	h := &history.History{
+		Course: history.Course{Untried: []string{"COMMIT"}},
+		State: history.State{OneWorld: true, Gaps: []history.Gap{
+			{Place: "carts"}, {Place: "refunds", Differs: true}, {Place: "search:9200", Probed: true, Reached: true},
+		}},
+	}
+	findings := []evidence.Finding{
+		{Fault: "sent twice", Hazard: "resend", Outcome: evidence.Inconclusive, Warning: true},
+		{Fault: "deadlocks", Hazard: "errors", Outcome: evidence.NotTried},
+		{Fault: "two at once", Hazard: "crash", Outcome: evidence.NotTried, Reason: history.NeedsMessages},
+		{Fault: "on delivery", Hazard: "crash", Outcome: evidence.NotTried, Reason: history.LeftOutByBudget},
+	}
+	all := []string{
+		"no reference", "missed: COMMIT", "not compared: carts", "different: refunds", "undecided: sent twice", "not tried: deadlocks", "more messages",
+	}
+	for i := range len(all) + 1 {
+		h.Setup.Choice.Waive = all[:i]
+		if o := OmissionsOf(h, findings); !slices.Equal(o.Unaccepted, all[i:]) || o.None() {
+			t.Errorf("with %q, the omissions are %+v", all[:i], o)
 		}
 	}
 }

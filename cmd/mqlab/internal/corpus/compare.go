@@ -35,8 +35,9 @@ type result struct {
 
 // defect is a finding as the user reads it.
 type defect struct {
-	line     string
-	failures []string // as HAZARD/CAUSE, beginning with the one that is printed
+	line      string
+	failures  []string // as HAZARD/CAUSE, beginning with the one that is printed
+	assumable bool     // only some deployments can meet it
 }
 
 // baseline stands in for the hazard of a failure that needs no fault.
@@ -52,6 +53,7 @@ func defectsOf(d *report.Document, test string) (all []defect) {
 			continue
 		}
 		next := defect{line: cmp.Or(report.ShortPlace(found.Place), noLine), failures: []string{failureOf(found.Finding)}}
+		next.assumable = found.Assumable != nil
 		for _, other := range found.Others {
 			next.failures = append(next.failures, failureOf(other.Finding))
 		}
@@ -138,7 +140,7 @@ func (t truth) misreport(r result) string {
 		switch {
 		case slices.Contains(d.failures, t.failure()):
 			lines = append(lines, d.line)
-		case !slices.Contains(t.Also, cause):
+		case !d.assumable && !slices.Contains(t.Also, cause):
 			return fmt.Sprintf("the truth does not list the defect %s at %s", d.failures[0], d.line)
 		}
 	}

@@ -27,7 +27,7 @@ func TestBadFlagsAreRefusedBeforeTheProgramStarts(t *testing.T) {
 		"--budget=-3s", "--stop=all", "--allow=stuck", "--login=me", "--strict=resent", "--skip=all", "--stop-signal=99",
 		"--instances=-1", "--partitions=-1", "--accept=missing", "--probe=done", "--header=X", "--env=X", "--event=",
 		"--next=@missing", "--next=fixed", "--ignore=", "--server=oracle", "--mock=a:b", "--reach=db", "--retry",
-		"--replace=absent", "--compose-file=compose.yml", "--message=fixed", "--create=",
+		"--replace=absent", "--compose-file=compose.yml", "--create=", "--assume=crash", "--waive=",
 	} {
 		name, _, _ := strings.Cut(flag[2:], "=")
 		refused(name, flag)
@@ -36,11 +36,11 @@ func TestBadFlagsAreRefusedBeforeTheProgramStarts(t *testing.T) {
 		refused("a seed is FILE: SQL", "--seed", seed)
 	}
 	refused(`"exe" is taken for a SQLite file`, "--probe=exe: cat done.txt")
-	refused("rabbitmq has no topic", "--broker=rabbitmq=simulated", "--sandbox", "--topic=t")
+	refused("rabbitmq has no topic", "--broker=rabbitmq=simulated", "--topic=t")
 	refused("an invariant needs a query", "--invariant=sent")
-	refused("copy: expected a URL", "--sandbox", "--copy=shop.db")
+	refused("copy: expected a URL", "--copy=shop.db")
 	refused("kafka has no tag", "--broker=kafka=simulated", "--tag=paid")
-	refused("--queue cannot be combined with --topic", "--sandbox", "--queue=q", "--topic=t")
+	refused("--queue cannot be combined with --topic", "--queue=q", "--topic=t")
 	t.Setenv(products.EnvLogin, "me")
 	refused(products.EnvLogin)
 }
@@ -48,7 +48,7 @@ func TestBadFlagsAreRefusedBeforeTheProgramStarts(t *testing.T) {
 func TestFlagsOfAnyProductPassTheEarlyCheck(t *testing.T) {
 	for _, flags := range []string{
 		"--exchange e --routing-key k", "--tag paid", "--partitions 5", "--tag paid --partitions 5", "--group g",
-		"--sandbox --topic persistent://public/default/t", "--broker pulsar=simulated", "--ordered --probe sent",
+		"--topic persistent://public/default/t", "--broker pulsar=simulated", "--ordered --probe sent",
 	} {
 		if err := withoutSource(t, strings.Fields(flags)...).checkEarly(); err != nil {
 			t.Errorf("%s gives: %v", flags, err)

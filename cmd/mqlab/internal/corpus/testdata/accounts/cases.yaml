@@ -40,7 +40,7 @@ cases:
     run: orders -- python parcels.py
   malformed-becomes-a-row:
     why: An unreadable message is stored as a parcel without an ID.
-    truth: {verdict: SAFE, conditions: [malformed]}
+    truth: {verdict: NOT SAFE, hazard: malformed, cause: malformed-accepted, line: none}
     run: BUG=goes-on orders -- python parcels.py
   webhook-blocks-later:
     why: While the shop refuses one webhook, all later ones wait behind it.

@@ -18,7 +18,7 @@ cases:
     why: The job holds only the key of a row, as in Rails or Django. It is moved, done idempotently, and then removed. A second send makes a second row.
     truth: {verdict: SAFE, conditions: [resend]}
     run: |
-      on_redis --send 'python row_id.py order-{n}' --probe 'shop.db: SELECT name FROM orders WHERE shipped' -- python row_id.py
+      on_redis --assume resend --send 'python row_id.py order-{n}' --probe 'shop.db: SELECT name FROM orders WHERE shipped' -- python row_id.py
   nats-ack-last:
     why: JetStream redelivers after 30 s, and the work is idempotent. The client stops reconnecting after two minutes.
     truth: {verdict: SAFE, conditions: [errors]}

@@ -13,7 +13,7 @@ cases:
   buffer-survives-rebalance-fixed:
     why: The position is stored with the work, and fences an old owner. A message that is sent again has a new position.
     truth: {verdict: SAFE, conditions: [resend]}
-    run: on_kafka --strict=instances --probe "$ROWS" -- python buffer.py
+    run: on_kafka --assume resend --strict=instances --probe "$ROWS" -- python buffer.py
   second-key-only-if-new:
     why: Two events have the same body. A redelivery finds the order stored, and leaves out the seller's event.
     truth: {verdict: NOT SAFE, hazard: crash, cause: event-lost, line: 'notices.py:33'}
@@ -44,7 +44,7 @@ cases:
   kafka-transactional-forwarder:
     why: The event and the offset are one transaction. A message that is sent again is forwarded again.
     truth: {verdict: SAFE, conditions: [resend]}
-    run: KEEP_PROBES=1 on_kafka --create shipping --probe sent -- python forwarder.py
+    run: KEEP_PROBES=1 on_kafka --assume resend --create shipping --probe sent -- python forwarder.py
   ack-timeout-slow-handler:
     why: A handler that outlasts the ack timeout runs again in another thread, and both pass the duplicate check.
     source: https://github.com/apache/pulsar/issues/18910
