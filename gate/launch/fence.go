@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/tracer"
@@ -27,7 +28,8 @@ type Fence struct {
 	// Sandbox confines every program and helper command, and may be nil. It requires Closed, and a Broker behind this fence.
 	Sandbox Sandbox
 
-	moved movedPorts
+	moved  movedPorts
+	visits atomic.Int64
 
 	mu      sync.Mutex
 	leads   map[uint16]uint16
@@ -119,6 +121,9 @@ func (f *Fence) runs(target string) bool {
 	_, led := f.lead(target)
 	return led || f != nil && f.has(&f.served, canonical(target))
 }
+
+// Visits counts the connections that programs and commands in a sandbox have made to the servers of Lead and Serve.
+func (f *Fence) Visits() int64 { return f.visits.Load() }
 
 // Sealed reports whether programs can reach only mqlab's servers.
 func (f *Fence) Sealed() bool {

@@ -123,6 +123,9 @@ func (l *Launcher) maySeekBroker(to tracer.Destination) bool {
 func (s inSandbox) route(to tracer.Destination) tracer.Route {
 	f := s.fence
 	address := addressOf(to)
+	if f.runs(address) || f.runs(nameOf(to)) {
+		f.visits.Add(1)
+	}
 	switch port, moved := f.movedTo(address); {
 	case moved:
 		return tracer.Route{To: loopback(port), Server: loopback(to.Addr.Port()).String()}

@@ -78,3 +78,13 @@ func TestASeedGetsTheVariablesOfTheSetUp(t *testing.T) {
 	w.write("exec: echo $DATABASE_URL >seen")
 	w.expect("exec: cat seen", "sqlite:shop.db")
 }
+
+// A server that kept running would still have its working folder in the overlay of an earlier run.
+func TestAServerMayWriteItsFirstFileAfterARestore(t *testing.T) {
+	t.Chdir(t.TempDir())
+	port := strings.TrimPrefix(freeAddress(t), "127.0.0.1:")
+	w := openWorld(t, configOf(labs.Test{Servers: []string{port + redisCommand + "--port {port}"}, Setup: "touch prepared"}))
+	must(t, w.Restore(t.Context(), w.save()))
+	w.write("redis://127.0.0.1:" + port + ": SAVE")
+	w.expect("exec: ls", "dump.rdb prepared")
+}

@@ -76,6 +76,7 @@ type Sandbox struct {
 	commands  []*command
 	starting  atomic.Pointer[command]
 	setup     servers.Group
+	filled    bool // the set-up has connected to one of the commands
 	launchers []*launch.Launcher
 	env       []string
 	onLogin   atomic.Pointer[func(*url.URL)]

@@ -32,6 +32,7 @@ type Snapshot struct {
 	book       *mock.Book
 	topology   [][]byte // see journal
 	keepsFiles []bool   // of each command
+	filled     bool     // see Sandbox
 	env        []string
 }
 
@@ -58,7 +59,7 @@ func (s *Sandbox) Save(ctx context.Context) (_ *Snapshot, err error) {
 		return nil, fmt.Errorf("take a snapshot of containers: %w", errors.ErrUnsupported)
 	}
 	ctx = connect.Through(ctx, nil)
-	saved := &Snapshot{ahead: s.Clock().Ahead(), book: new(mock.Book), env: s.env}
+	saved := &Snapshot{ahead: s.Clock().Ahead(), book: new(mock.Book), env: s.env, filled: s.filled}
 	if saved.topology, err = s.broker.journal.save(); err != nil {
 		return nil, fmt.Errorf("take a snapshot: %w", err)
 	}
@@ -100,10 +101,10 @@ func (s *Sandbox) Restore(ctx context.Context, from *Snapshot) (err error) {
 	clock := new(tracer.Clock)
 	clock.Skip(from.ahead)
 	s.clock.Store(clock)
-	s.base, s.env = from, from.env
+	s.base, s.env, s.filled = from, from.env, from.filled
 	s.book.CopyFrom(from.book)
 	stopped := s.commands
-	if s.Test.Setup != "" && slices.Contains(from.keepsFiles, false) {
+	if from.filled && slices.Contains(from.keepsFiles, false) {
 		stopped, err = s.repeatSetup(ctx, from)
 	}
 	if err == nil {
