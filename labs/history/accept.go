@@ -31,18 +31,27 @@ func (c *Choice) accepts(failure string, harmed []string) bool {
 			return true
 		}
 		if places, found := strings.CutPrefix(line, failure+beforePlaces); found {
-			places = strings.ReplaceAll(places, "REDACTED", "*") // a report hides a name that equals a secret
-			named = append(named, strings.Split(places, betweenPlaces)...)
+			named = append(named, strings.ReplaceAll(places, "REDACTED", "*")) // a report hides a name that equals a secret
 		}
 	}
-	for _, place := range harmed {
-		for part := range strings.SplitSeq(Spaced(place), betweenPlaces) { // as a line takes it apart
-			if !labs.MatchesAny(named, part) {
-				return false
-			}
-		}
+	return named != nil && Covers(named, harmed...)
+}
+
+// Covers reports whether some named places include all harmed ones. A table includes its columns.
+func Covers(named []string, harmed ...string) bool {
+	var patterns []string
+	for _, place := range partsOf(named) {
+		patterns = append(patterns, place, place+".*")
 	}
-	return named != nil
+	return !slices.ContainsFunc(partsOf(harmed), func(place string) bool { return !labs.MatchesAny(patterns, place) })
+}
+
+// partsOf takes places apart as a line does, in which a name may contain a comma.
+func partsOf(places []string) []string {
+	if len(places) == 0 {
+		return nil
+	}
+	return strings.Split(Spaced(strings.Join(places, betweenPlaces)), betweenPlaces)
 }
 
 // Tolerable lists the outcomes that a user may allow or accept. A stuck program is not among

@@ -43,6 +43,7 @@ func TestALineAcceptsOnlyItsPlaces(t *testing.T) {
 		{[]string{"lost: before the ack; in payments, totals.sum"}, []string{"payments"}, true},
 		{[]string{"lost: before the ack; in payments"}, []string{"payments", "totals.sum"}, false},
 		{[]string{"lost: before the ack; in payments", "lost: before the ack; in totals.sum"}, []string{"payments", "totals.sum"}, true},
+		{[]string{"lost: before the ack; in totals"}, []string{"totals.sum"}, true},
 		{[]string{"lost: before the ack; in totals.count"}, []string{"totals.sum"}, false},
 		{[]string{"duplicated: before the ack; in payments"}, []string{"payments"}, false},
 		{[]string{"lost: after the ack; in payments"}, nil, false},

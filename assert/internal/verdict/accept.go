@@ -35,8 +35,7 @@ func showsAcceptedDefect(h *history.History, findings []finding, trial int) bool
 		if known.Tolerated != "--accept" || known.Outcome != outcome {
 			continue
 		}
-		isNew := func(place string) bool { return !slices.Contains(known.Harmed, place) }
-		if standsFor(&h.Trials[i], t) && !slices.ContainsFunc(places, isNew) {
+		if standsFor(&h.Trials[i], t) && history.Covers(known.Harmed, places...) {
 			return true
 		}
 	}
@@ -107,7 +106,17 @@ func harmedIn(views []*view, trial int) (places []string) {
 	if t.Breach != "" {
 		places = append(places, "an invariant")
 	}
-	return slices.Compact(slices.Sorted(slices.Values(places)))
+	return withoutCovered(places)
+}
+
+// withoutCovered sorts some places, and leaves out the columns of a table that is among them.
+func withoutCovered(places []string) (kept []string) {
+	for _, place := range slices.Sorted(slices.Values(places)) {
+		if !history.Covers(kept, place) {
+			kept = append(kept, place)
+		}
+	}
+	return kept
 }
 
 // harmedBeside returns the places of a harmed message that have no difference: its probe, and a missing event.
