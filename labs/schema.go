@@ -25,6 +25,7 @@ func Schema(drivers ...brokers.Driver) ([]byte, error) {
 		return nil, fmt.Errorf("derive the schema of a scenario: %w", err)
 	}
 	enumerate(s)
+	s.Properties["test"].Properties["sandbox"].Deprecated = true
 	withRequest := map[string]*jsonschema.Schema{"test": {Required: []string{"request"}}}
 	s.If = &jsonschema.Schema{Required: []string{"test"}, Properties: withRequest}
 	s.Else = &jsonschema.Schema{Required: []string{"destination"}}

@@ -179,8 +179,7 @@ func (m *mqlab) testOf(design string) []string {
 		"--probe", "orders.db: SELECT order_id FROM orders WHERE status = 'PAID'", "--", os.Args[0], "role", "consumer", "--labs", ".", "--lab", "rabbitmq/mine"}
 }
 
-// An interrupted or killed test leaves no program running. An interrupted test also reports
-// which messages' rows remain.
+// An interrupted or killed test leaves no program running.
 func TestInterruptedTest(t *testing.T) {
 	t.Parallel()
 	for _, sig := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {
@@ -193,14 +192,13 @@ func TestInterruptedTest(t *testing.T) {
 			if err := c.Start(); err != nil {
 				t.Fatal(err)
 			}
-			clitest.Eventually(t, "a fault has struck", func() bool { return strings.Contains(errs.String(), ": duplicated") })
+			clitest.Eventually(t, "a fault has struck", func() bool { return strings.Contains(errs.String(), "DUPLICATED") })
 			if err := c.Process.Signal(sig); err != nil {
 				t.Fatal(err)
 			}
 			err := c.Wait()
 			m.cli().AwaitExit()
-			if said := "the program's data stays, for messages with numbers up to "; sig == syscall.SIGINT &&
-				(c.ProcessState.ExitCode() != exit.Interrupted || !strings.Contains(errs.String(), said)) {
+			if sig == syscall.SIGINT && c.ProcessState.ExitCode() != exit.Interrupted {
 				t.Errorf("%v\n%s%s", err, out.String(), errs.String())
 			}
 		})

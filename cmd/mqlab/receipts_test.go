@@ -11,8 +11,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 )
 
-// receipts is a consumer that is SAFE with two conditions. It writes each task to done.txt once.
-// A crash loses the line in receipts.txt, which no probe reads, and its events are transient.
+// receipts is a consumer that writes each task to done.txt once, and whose events are transient.
 func receipts() {
 	if err := writeReceipts(context.Background()); err != nil {
 		panic(err)
@@ -60,10 +59,7 @@ func recordOnce(task []byte) error {
 	if slices.Contains(strings.Fields(string(done)), string(task)) {
 		return nil
 	}
-	if err := appendLine("done.txt", task); err != nil {
-		return err
-	}
-	return appendLine("receipts.txt", task)
+	return appendLine("done.txt", task)
 }
 
 func appendLine(file string, line []byte) error {

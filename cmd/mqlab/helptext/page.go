@@ -50,6 +50,7 @@ func (p *page) entry(indent, column int, name, text string) {
 // described is the part of a JSON Schema that a page shows.
 type described struct {
 	Description string         `json:"description"`
+	Deprecated  bool           `json:"deprecated"`
 	Enum        []any          `json:"enum"`
 	Properties  describedNames `json:"properties"`
 	Items       *described     `json:"items"`
@@ -101,6 +102,9 @@ const fewWords = 8
 
 func (p *page) keys(depth int, names describedNames) {
 	for _, n := range names {
+		if n.Deprecated {
+			continue
+		}
 		text := n.Description
 		listValues := len(n.Enum) > 0 && len(n.Enum) <= fewWords && !strings.Contains(text, fmt.Sprint(n.Enum[0]))
 		if listValues {

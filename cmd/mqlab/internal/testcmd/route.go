@@ -17,7 +17,7 @@ import (
 )
 
 func (f *testFlags) bindRoute(s *pflag.FlagSet) {
-	s.StringVar(&f.route.Exchange, "exchange", "", "publish to RabbitMQ's exchange `NAME` (default: in the sandbox that of the queue's only binding, "+
+	s.StringVar(&f.route.Exchange, "exchange", "", "publish to RabbitMQ's exchange `NAME` (default: that of the queue's only binding, "+
 		"otherwise "+message.DefaultExchange+", which leads straight to the queue)")
 	s.StringVar(&f.route.RoutingKey, "routing-key", "", "routing `KEY` for the exchange, which may contain {n} (default: that of the binding)")
 	s.StringVar(&f.route.Tag, "tag", "", "RocketMQ's `TAG` of each message (default: the only tag that the program reads)")
