@@ -36,6 +36,7 @@ type Fence struct {
 	detours map[uint16]detour // by the port on which the server listens
 	served  map[string]bool   // the addresses that servers have bound
 	own     map[string]bool   // the addresses that programs have bound
+	exact   map[string]bool   // the addresses of served and own, as the kernel has them
 	relays  map[string]bool   // a client may connect to its peer's address again, for example to cancel a query
 	allowed map[string]bool
 	refused map[string]bool
@@ -69,7 +70,29 @@ func (f *Fence) Lead(port, to uint16) {
 }
 
 // Serve records an address on which one of mqlab's servers listens: IP:PORT or the path of a Unix socket.
-func (f *Fence) Serve(address string) { f.note(&f.served, listener(address)) }
+func (f *Fence) Serve(address string) {
+	f.note(&f.served, listener(address))
+	f.note(&f.exact, address)
+}
+
+// Listener returns the address at which the program that has asked for HOST:PORT really listens.
+func (f *Fence) Listener(address string) string {
+	to, _ := netip.ParseAddrPort(address) // invalid for a name, of which a dialer tries each address
+	if actual, narrowed := f.narrowed(to); narrowed {
+		return actual.String()
+	}
+	return address
+}
+
+// narrowed returns 127.0.0.1:PORT for another address of this machine, if only the former has a listener. In a sandbox,
+// that listener may have asked for all addresses.
+func (f *Fence) narrowed(to netip.AddrPort) (netip.AddrPort, bool) {
+	actual := loopback(to.Port())
+	if f == nil || !isLocal(to.Addr()) || f.has(&f.exact, to.String()) || !f.has(&f.exact, actual.String()) {
+		return to, false
+	}
+	return actual, true
+}
 
 // Leads reports whether a server listens on another port than programs expect.
 func (f *Fence) Leads() bool {

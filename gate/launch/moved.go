@@ -72,7 +72,7 @@ func (f *Fence) movedTo(address string) (port uint16, moved bool) {
 }
 
 // leadToInstance lets a function choose the instance for the connections of a command. lead may be nil.
-func leadToInstance(t *tracer.Options, lead func(asked uint16) (port uint16, ours bool)) {
+func (f *Fence) leadToInstance(t *tracer.Options, lead func(asked uint16) (port uint16, ours bool)) {
 	if lead == nil {
 		return
 	}
@@ -88,7 +88,8 @@ func leadToInstance(t *tracer.Options, lead func(asked uint16) (port uint16, our
 		if !ours {
 			return route(to)
 		}
-		return tracer.Route{To: netip.AddrPortFrom(to.Addr.Addr(), port), Server: loopback(to.Addr.Port()).String()}
+		actual, _ := f.narrowed(netip.AddrPortFrom(to.Addr.Addr(), port))
+		return tracer.Route{To: actual, Server: loopback(to.Addr.Port()).String()}
 	}
 }
 

@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net"
@@ -61,9 +62,12 @@ func (s inSandbox) way(address string) string {
 	f := s.fence
 	if port, moved := f.movedTo(address); moved {
 		host, _, _ := net.SplitHostPort(address) // movedTo has read it
-		return net.JoinHostPort(host, strconv.Itoa(int(port)))
+		return f.Listener(net.JoinHostPort(host, strconv.Itoa(int(port))))
 	}
 	if f.Knows(address) {
+		if actual := f.Listener(address); actual != address {
+			return actual
+		}
 		return ""
 	}
 	r := f.Sandbox.Route(canonical(address), portOf(address))
@@ -84,7 +88,10 @@ func (s inSandbox) enclose(l *Launcher, t *tracer.Options, i *instance) {
 			return stream.(*decrypt.Stream)
 		}
 	}
-	t.Bound = func(address string) { f.note(&f.own, listener(address)) }
+	t.Bound = func(address string) {
+		f.note(&f.own, listener(address))
+		f.note(&f.exact, address)
+	}
 	t.Relay = func(server string) string {
 		if inside := isSocket(server) && f.Way(server) == ""; inside && !f.has(&f.allowed, canonical(server)) {
 			return "" // for mqlab, the same path may be the user's socket
@@ -126,11 +133,14 @@ func (s inSandbox) route(to tracer.Destination) tracer.Route {
 	if f.runs(address) || f.runs(nameOf(to)) {
 		f.visits.Add(1)
 	}
+	actual, narrowed := f.narrowed(to.Addr)
 	switch port, moved := f.movedTo(address); {
 	case moved:
 		return tracer.Route{To: loopback(port), Server: loopback(to.Addr.Port()).String()}
 	case to.Path != "" && f.has(&f.allowed, nameOf(to)):
 		return tracer.Route{Server: nameOf(to)} // as the relay knows it
+	case narrowed && f.Knows(address):
+		return cmp.Or(f.route(to), tracer.Route{To: actual, Server: address})
 	case f.Knows(address), f.has(&f.allowed, nameOf(to)):
 		return f.route(to)
 	case f.has(&f.relays, canonical(address)):

@@ -3,10 +3,12 @@
 package tracer
 
 import (
+	"encoding/binary"
 	"fmt"
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -49,7 +51,7 @@ func (c *call) absolute(path string) string {
 	return filepath.Join(dir, path)
 }
 
-// chosenAddress returns the port that the kernel has given to a listening TCP socket, or "".
+// chosenAddress returns the address of a listening TCP socket whose port the kernel has chosen, or "".
 func (c *call) chosenAddress() string {
 	const localColumn, inodeColumn = 1, 9
 	name := c.opened(0)
@@ -57,11 +59,22 @@ func (c *call) chosenAddress() string {
 		text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/net/%s", c.thread, table)) // a kernel may lack IPv6
 		for line := range strings.Lines(string(text)) {
 			if columns := strings.Fields(line); len(columns) > inodeColumn && "socket:["+columns[inodeColumn]+"]" == name {
-				_, digits, _ := strings.Cut(columns[localColumn], ":")
-				port, _ := strconv.ParseUint(digits, 16, 16)
-				return netip.AddrPortFrom(netip.IPv4Unspecified(), uint16(port)).String()
+				return tableAddress(columns[localColumn]).String()
 			}
 		}
 	}
 	return ""
+}
+
+// tableAddress reads an address of /proc/net/tcp or tcp6, whose host consists of words in the machine's byte order.
+func tableAddress(column string) netip.AddrPort {
+	words, digits, _ := strings.Cut(column, ":")
+	var host []byte
+	for text := range slices.Chunk([]byte(words), 8) {
+		word, _ := strconv.ParseUint(string(text), 16, 32)
+		host = binary.NativeEndian.AppendUint32(host, uint32(word))
+	}
+	addr, _ := netip.AddrFromSlice(host)
+	port, _ := strconv.ParseUint(digits, 16, 16)
+	return netip.AddrPortFrom(addr.Unmap(), uint16(port))
 }

@@ -27,6 +27,7 @@ func confinementRules(routed bool) []unix.SockFilter {
 		unix.SYS_SYMLINKAT, unix.SYS_MKDIRAT, unix.SYS_MKNODAT, unix.SYS_FCHMOD, unix.SYS_FCHMODAT, unix.SYS_CONNECT,
 	})...)
 	f = slices.Concat(f, oldOpen(opensForWriting), traceIf(unix.SYS_OPENAT, 2, opensForWriting))
+	f = append(f, traceCommands(unix.SYS_SETSOCKOPT, unix.IPPROTO_IPV6)...)
 	if routed { // changeRules stop every send
 		return f
 	}
@@ -59,6 +60,9 @@ func (l *loop) confines(c *call) bool {
 		return false
 	case slices.ContainsFunc(c.changedFiles(rules.View), func(path string) bool { return !rules.MayWrite(path) }):
 		c.fail(unix.EROFS)
+		return true
+	case c.number() == unix.SYS_SETSOCKOPT:
+		l.noteFamilies(c)
 		return true
 	case c.number() == unix.SYS_KILL && c.signalsOutsider():
 		c.fail(unix.EPERM)

@@ -11,6 +11,8 @@ type Rules struct {
 	View
 	// Server marks a program that must come to rest after a skip of the clock, before its clients wake.
 	Server bool
+	// OwnNetwork marks a program in a container, which may listen on all its interfaces. Any other gets only loopback.
+	OwnNetwork bool
 	// MayWrite gets a result of View.Resolve.
 	MayWrite func(path string) bool
 	// MaySend reports whether a datagram may go to IP:PORT or to a Unix socket. Other datagrams vanish. For a program

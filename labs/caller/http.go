@@ -69,10 +69,14 @@ func dial(ctx context.Context, to string, g Guide) (net.Conn, error) {
 		host = "localhost"
 	}
 	port := strconv.Itoa(int(g.Connect(local(uint16(asked)))))
-	if f := sandboxOf(g); f != nil && !f.Knows(net.JoinHostPort(host, port)) {
-		return nil, fmt.Errorf("no program in the sandbox listens on port %s", port)
+	address := net.JoinHostPort(host, port)
+	if f := sandboxOf(g); f != nil {
+		if !f.Knows(address) {
+			return nil, fmt.Errorf("no program in the sandbox listens on port %s", port)
+		}
+		address = f.Listener(address)
 	}
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort(host, port))
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 	if err == nil {
 		g.Send()
 	}

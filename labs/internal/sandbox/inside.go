@@ -43,6 +43,7 @@ func (i inside) Login(server, database string) (labs.Probe, bool) {
 func (i inside) Confine(t *tracer.Options) {
 	s, server := i.sandbox, i.sandbox.starting.Load()
 	t.Rules = &confine.Rules{View: i.View(), Server: server != nil, MayAsk: s.mayAsk, Connecting: i.Connecting, Busy: i.Busy, Follow: i.Follow}
+	t.Rules.OwnNetwork = s.Test.InContainer()
 	t.Rules.MayWrite = func(path string) bool {
 		if isCache, allowed := s.Caches.Writes(path); isCache {
 			return allowed
