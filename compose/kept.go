@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/internal/textfile"
 )
 
 // Kept is a broker that `mqlab broker up` has left running.
@@ -145,7 +146,7 @@ func (o *Opener) Keeps(id, product string) bool {
 
 // readKept reads the record of a kept broker, which may have ended.
 func (o *Opener) readKept(product string) (*Kept, error) {
-	b, err := os.ReadFile(o.KeptFile(product))
+	b, err := textfile.ReadBytes(o.KeptFile(product), textfile.Small)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/textfile"
 )
 
 // reserveTimeout limits the wait for another process, which needs the lock for a single write.
@@ -61,7 +61,7 @@ func Reserve(state string, wanted, n int64) (first int64, err error) {
 		return 0, fmt.Errorf("number the messages: %w", err)
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
-	b, err := os.ReadFile(path)
+	b, err := textfile.ReadBytes(path, textfile.Small)
 	if err != nil {
 		return 0, fmt.Errorf("number the messages: %w", err)
 	}

@@ -22,6 +22,7 @@ type goPackage struct {
 // helpers are the packages that any package may import.
 var helpers = []string{
 	"mqlab/internal/freeport", "mqlab/internal/lazy", "mqlab/internal/message", "mqlab/internal/secretname", "mqlab/internal/tempdir",
+	"mqlab/internal/textfile",
 }
 
 // allowed returns the permitted imports between mqlab's packages. Test files are exempt. NAME

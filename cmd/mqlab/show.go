@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
+	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -183,7 +184,7 @@ var historyKey = regexp.MustCompile(`(?s)^\W*\{.*"schema"\s*:`)
 
 // isLabFile tells a lab from a history, which is a JSON object with a schema.
 func isLabFile(path string) bool {
-	b, err := os.ReadFile(path) // fails for a folder
+	b, err := textfile.ReadBytes(path, textfile.Large) // fails for a folder
 	return err == nil && filepath.Base(path) != report.TestFile && !historyKey.Match(b)
 }
 

@@ -11,6 +11,8 @@ import (
 
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
+
+	"github.com/mqlab/mqlab/internal/textfile"
 )
 
 // findEngine connects to the engine that DOCKER_HOST or the settings of testcontainers name. Without
@@ -48,7 +50,7 @@ func connectContext(ctx context.Context, dir, name string) (*client.Client, erro
 }
 
 func readJSON(path string, into any) error {
-	text, err := os.ReadFile(path)
+	text, err := textfile.ReadBytes(path, textfile.Small)
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/textfile"
 )
 
 // Settings returns the texts from which the stack's services may get a secret: arguments, and
@@ -46,6 +48,6 @@ func (p project) secret(name string) string {
 	if special(unescape(file)) { // a pipe gives its content only once
 		return ""
 	}
-	content, _ := os.ReadFile(unescape(file))
+	content, _ := textfile.ReadBytes(unescape(file), textfile.Small)
 	return strings.TrimSpace(string(content))
 }

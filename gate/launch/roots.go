@@ -13,6 +13,7 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 
 	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/textfile"
 )
 
 // The files with the certificates that a program trusts.
@@ -41,7 +42,7 @@ func rootsOf(a *wire.Authority, env []string) roots {
 func readPEM(files ...string) string {
 	var texts []string
 	for _, file := range files {
-		text, _ := os.ReadFile(file) // each system has only some of the files
+		text, _ := textfile.ReadBytes(file, textfile.Small) // each system has only some of the files
 		texts = append(texts, string(text))
 	}
 	return strings.Join(texts, "\n")

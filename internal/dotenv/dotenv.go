@@ -3,9 +3,12 @@
 package dotenv
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/textfile"
 )
 
 // Read returns the variables of .env in the working directory, each as NAME=VALUE.
@@ -26,11 +29,22 @@ func Mentions() []string {
 	return texts
 }
 
+// largest bounds .env, in bytes.
+const largest = 4 << 20
+
+// Check returns an error if .env is too large to read. The secrets in such a file could not be hidden.
+func Check() error {
+	if info, err := os.Stat(".env"); err == nil && info.Mode().IsRegular() && info.Size() > largest {
+		return fmt.Errorf(".env has more than %d bytes, which is the limit", largest)
+	}
+	return nil
+}
+
 func load() string {
 	if info, err := os.Stat(".env"); err != nil || !info.Mode().IsRegular() { // a pipe would block
 		return ""
 	}
-	text, _ := os.ReadFile(".env") // the program could not read it either
+	text, _ := textfile.ReadBytes(".env", largest) // the program could not read it either, or Check has refused it
 	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text))
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/textfile"
 )
 
 // javaApp tells the user's classes from those of libraries.
@@ -49,7 +50,7 @@ func javaAppOf(answer string, absolute func(string) string) *javaApp {
 	case strings.HasSuffix(main, ".jar"), strings.HasSuffix(main, ".war"):
 		main = mainClassOf(absolute(main))
 	case strings.HasSuffix(main, ".java"):
-		text, _ := os.ReadFile(absolute(main)) // the package is then unknown
+		text, _ := textfile.ReadBytes(absolute(main), textfile.Small) // the package is then unknown
 		main = group(javaPackage(), string(text)) + "."
 	}
 	if main = path.Base(main); !framework().MatchString(main) { // without the module

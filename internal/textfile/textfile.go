@@ -17,6 +17,14 @@ import (
 	"github.com/mqlab/mqlab/internal/lazy"
 )
 
+// The limits for files that have no narrower one.
+const (
+	// Small suits settings, certificates and source code.
+	Small = 16 << 20
+	// Large suits reports, logs and data.
+	Large = 256 << 20
+)
+
 // File is the content of a file, in UTF-8 and without a byte order mark. Invalid bytes stay.
 type File struct {
 	Path string
@@ -36,9 +44,13 @@ func ReadBytes(path string, limit int) ([]byte, error) {
 		return nil, err
 	}
 	defer in.Close() //nolint:errcheck // read-only
-	data, err := io.ReadAll(io.LimitReader(in, int64(limit)+1))
+	tooLarge := fmt.Errorf("%s has more than %d bytes, which is the limit", path, limit)
+	if info, err := in.Stat(); err == nil && info.Size() > int64(limit) {
+		return nil, tooLarge
+	}
+	data, err := io.ReadAll(io.LimitReader(in, int64(limit)+1)) // a pipe has no size
 	if len(data) > limit {
-		return nil, fmt.Errorf("%s has more than %d bytes, which is the limit", path, limit)
+		return nil, tooLarge
 	}
 	return data, err
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/internal/jsonsize"
+	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -122,7 +123,7 @@ func LoadRun(dir string, partialToo bool) (*Run, error) {
 // LoadRecord reads run.json. The error wraps fs.ErrNotExist if the file is missing.
 func LoadRecord(dir string) (*Record, error) {
 	path := filepath.Join(dir, RecordFile)
-	b, err := os.ReadFile(path)
+	b, err := textfile.ReadBytes(path, textfile.Large)
 	if err != nil {
 		return nil, fmt.Errorf("read the run: %w", err)
 	}
@@ -138,7 +139,7 @@ func LoadRecord(dir string) (*Record, error) {
 
 // compare checks the logs against the digests in replay.json.
 func (r *Run) compare() error {
-	b, err := os.ReadFile(filepath.Join(r.Dir, ReplayFile))
+	b, err := textfile.ReadBytes(filepath.Join(r.Dir, ReplayFile), textfile.Large)
 	missing := errors.Is(err, fs.ErrNotExist)
 	if missing && r.Record.Replay == "" {
 		return nil // another program wrote the record, or the run was killed
@@ -221,7 +222,7 @@ func (r *Run) logs() error {
 		if name == labs.ReportFile || !strings.HasSuffix(name, labs.OutSuffix) {
 			continue
 		}
-		b, err := os.ReadFile(filepath.Join(r.Dir, name))
+		b, err := textfile.ReadBytes(filepath.Join(r.Dir, name), textfile.Large)
 		if err != nil {
 			return fmt.Errorf("read the run's logs: %w", err)
 		}

@@ -2,9 +2,10 @@ package evidence
 
 import (
 	"bytes"
-	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/textfile"
 )
 
 // tailLines is the maximum number of lines that LastWords returns.
@@ -13,7 +14,7 @@ const tailLines = 5
 // LastWords returns the last lines of a step's standard error.
 func (r *Run) LastWords(step string) []LogLine {
 	name := step + ErrSuffix
-	b, err := os.ReadFile(filepath.Join(r.Dir, name))
+	b, err := textfile.ReadBytes(filepath.Join(r.Dir, name), textfile.Large)
 	if err != nil {
 		return nil // the step wrote nothing
 	}

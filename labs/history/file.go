@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 
 	"github.com/mqlab/mqlab/internal/jsonsize"
+	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/labs/fault"
 )
 
@@ -31,12 +31,7 @@ func (h *History) JSON(w io.Writer) error {
 
 // Load reads a history, and checks that its parts fit together.
 func Load(path string) (*History, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, fmt.Errorf("read the history: %w", err)
-	}
-	defer f.Close() //nolint:errcheck // read-only
-	b, err := io.ReadAll(io.LimitReader(f, mostBytes+1))
+	b, err := textfile.ReadBytes(path, mostBytes)
 	if err != nil {
 		return nil, fmt.Errorf("read the history: %w", err)
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -71,7 +72,7 @@ func contentOf(ctx context.Context, path string) (string, error) {
 	if info, err := os.Stat(viewOf(ctx).Path(path)); err == nil && !info.Mode().IsRegular() {
 		return "", fmt.Errorf("%s is no regular file; for a folder, write dir: %[1]s or file: %[1]s/*", path)
 	}
-	b, err := os.ReadFile(viewOf(ctx).Path(path))
+	b, err := textfile.ReadBytes(viewOf(ctx).Path(path), textfile.Large)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}

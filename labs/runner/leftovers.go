@@ -9,6 +9,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/labs"
 )
 
@@ -79,7 +80,7 @@ func Forget(state string, broker brokers.Address) error {
 func killed(state string, visit func(leftover) (done bool, err error)) error {
 	return process.Orphans(filepath.Join(state, "runs"), func(path string) (bool, error) {
 		var rec leftover
-		b, err := os.ReadFile(path)
+		b, err := textfile.ReadBytes(path, textfile.Small)
 		if err == nil {
 			err = json.Unmarshal(b, &rec)
 		}

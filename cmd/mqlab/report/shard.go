@@ -4,11 +4,11 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"os"
 	"strconv"
 	"strings"
 
 	"github.com/mqlab/mqlab/internal/jsonsize"
+	"github.com/mqlab/mqlab/internal/textfile"
 )
 
 // Shard is a part of a selection of tests or labs. The zero value is the whole selection.
@@ -81,7 +81,7 @@ func LoadShards(files []string) (shards [][]*Document, err error) {
 }
 
 func loadShard(file string) (*Document, error) {
-	b, err := os.ReadFile(file)
+	b, err := textfile.ReadBytes(file, textfile.Large)
 	if err != nil {
 		return nil, err
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/internal/jsonsize"
+	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
@@ -131,7 +131,7 @@ const TestFile = "test.json"
 // LoadTest reads the document of a test.
 func LoadTest(dir string) (*Document, error) {
 	path, d := filepath.Join(dir, TestFile), &Document{}
-	b, err := os.ReadFile(path)
+	b, err := textfile.ReadBytes(path, textfile.Large)
 	if err == nil {
 		err = jsonsize.Unmarshal(b, d)
 	}

@@ -5,6 +5,7 @@ import (
 	"os"
 
 	"github.com/mqlab/mqlab/internal/confine"
+	"github.com/mqlab/mqlab/internal/textfile"
 )
 
 // files holds the versions of the files that a command has read.
@@ -48,7 +49,7 @@ func (f files) containing(view confine.View, texts []string) (found []string) {
 		if read == (version{}) { // a pipe would block
 			return texts
 		}
-		content, err := os.ReadFile(within(view, path))
+		content, err := textfile.ReadBytes(within(view, path), textfile.Large)
 		for _, text := range texts {
 			if err != nil || bytes.Contains(content, []byte(text)) {
 				found = append(found, text)

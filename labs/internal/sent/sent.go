@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/textfile"
 )
 
 // The state folder lists the numbers that tests have sent, in two files of about 50,000 lines at most.
@@ -39,7 +40,7 @@ func Note(state string, number int64) error {
 // Numbers returns the list. If it cannot be read, leftovers pass for the user's data, which is the safe side.
 func Numbers(state string) (numbers []string) {
 	for _, name := range []string{olderSentFile, sentFile} {
-		text, _ := os.ReadFile(filepath.Join(state, name))
+		text, _ := textfile.ReadBytes(filepath.Join(state, name), textfile.Small)
 		numbers = append(numbers, strings.Fields(string(text))...)
 	}
 	return slices.DeleteFunc(numbers, func(n string) bool { return !longNumber().MatchString(n) }) // a torn line

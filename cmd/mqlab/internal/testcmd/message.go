@@ -2,7 +2,6 @@ package testcmd
 
 import (
 	"cmp"
-	"os"
 	"slices"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore"
@@ -41,6 +41,9 @@ func (f *testFlags) readMessage() (err error) {
 	return f.completeNext(replace)
 }
 
+// largestBody is the most that any of the brokers accepts by default.
+const largestBody = 128 << 20
+
 // bodyOf returns the content of @FILE, or any other text as it is. It reads a file only once, because the file may be a pipe.
 func (f *testFlags) bodyOf(text string) (string, error) {
 	file, named := strings.CutPrefix(text, "@")
@@ -50,7 +53,7 @@ func (f *testFlags) bodyOf(text string) (string, error) {
 	if body, known := f.bodies[file]; known {
 		return body, nil
 	}
-	b, err := os.ReadFile(file)
+	b, err := textfile.ReadBytes(file, largestBody)
 	if err != nil {
 		return "", err
 	}

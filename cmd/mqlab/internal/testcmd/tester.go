@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/scheduler"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/internal/dotenv"
 )
 
 // Tester runs tests. Its fields are all that it needs from the rest of mqlab.
@@ -30,7 +31,11 @@ type Tester struct {
 
 // Commands returns the commands of this package.
 func (a *Tester) Commands() []*cobra.Command {
-	return []*cobra.Command{a.testCommand(), a.initCommand(), a.recordCommand(), a.insideCommand()}
+	commands := []*cobra.Command{a.testCommand(), a.initCommand(), a.recordCommand()}
+	for _, c := range commands {
+		c.PreRunE = func(*cobra.Command, []string) error { return dotenv.Check() }
+	}
+	return append(commands, a.insideCommand())
 }
 
 func (a *Tester) close(o *compose.Opener) { a.Mention(o.Close()) }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/role/store"
+	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/probe"
 )
@@ -64,7 +65,7 @@ func published(folder string) ([]string, error) {
 	}
 	var keys []string
 	for _, name := range logs {
-		b, err := os.ReadFile(filepath.Join(folder, name))
+		b, err := textfile.ReadBytes(filepath.Join(folder, name), textfile.Large)
 		if err != nil {
 			return nil, err
 		}
