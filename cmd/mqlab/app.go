@@ -39,7 +39,9 @@ func (a *app) tester() *testcmd.Tester {
 		Pool: func(o *compose.Opener, choices []compose.Choice, runs string, timeout time.Duration) *scheduler.Pool {
 			return a.newPool(o, choices, runFlags{runs: runs, timeout: timeout}, false)
 		},
-		WritePage: func(t *testreport.Test, file string) error { return a.writeHistory(t, file, isHTML(file)) },
+		WritePage: func(t *testreport.Test, file string) error {
+			return a.writeHistory(t, file, console.PageFormat(file) == console.HTML)
+		},
 	}
 }
 
@@ -54,7 +56,10 @@ func (a *app) root() *cobra.Command {
 	c.SetOut(a.Out)
 	c.SetErr(a.Err)
 	c.SetUsageTemplate(strings.ReplaceAll(c.UsageTemplate(), ".FlagUsages ", ".FlagUsagesWrapped 100 "))
-	c.SetFlagErrorFunc(wrongFlag)
+	c.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
+		a.ClaimFlags(c)
+		return wrongFlag(c, err)
+	})
 	c.PersistentFlags().StringVar(&a.labsDir, "labs", "", "read labs from `DIR`/labs and DIR/expected, and extra fixtures from DIR/messages")
 	c.AddCommand(a.tester().Commands()...)
 	c.AddCommand(a.mergeCommand(), a.runCommand(), a.listCommand(), a.showCommand(), a.newCommand(), a.checkCommand(), a.assertCommand(), a.brokerCommand(),

@@ -47,7 +47,7 @@ func (a *app) assertCommand() *cobra.Command {
 
 func (a *app) assert(dirs []string, partial bool, f console.Reports) error {
 	a.Judges = true
-	if err := f.Check(); err != nil {
+	if err := a.Claim(f); err != nil {
 		return err
 	}
 	all, w := report.New(version, exit.Held, []report.Run{}), a.Page(f)

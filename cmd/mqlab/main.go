@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
 	"github.com/mqlab/mqlab/cmd/mqlab/role"
 	"github.com/mqlab/mqlab/cmd/mqlab/start"
 )
@@ -38,5 +39,7 @@ func Main(args []string) int {
 	a := newApp(os.Stdout, os.Stderr)
 	cmd := a.root()
 	cmd.SetArgs(args)
-	return a.ExitCode(cmd.ExecuteContext(context.Background()))
+	err := cmd.ExecuteContext(context.Background())
+	a.ReportFailure(version, err, testcmd.HideSecrets)
+	return a.ExitCode(err)
 }

@@ -30,14 +30,20 @@ func (a *app) mergeCommand() *cobra.Command {
 
 func (a *app) merge(files []string, f console.Reports, requireSafe bool) error {
 	a.Judges = true
-	if err := f.Check(); err != nil {
+	if file := f.Overwrites(files); file != "" {
+		return exit.Usagef("--json: %s is a report to merge; name another file for the result", file)
+	}
+	if err := a.Claim(f); err != nil {
 		return err
 	}
-	shards, err := report.LoadShards(files)
+	shards, failures, err := report.LoadShards(files)
 	if err != nil {
 		return exit.Usagef("%w", err)
 	}
-	all := &report.Document{Runs: []report.Run{}}
+	all := &report.Document{Runs: append([]report.Run{}, failures...)}
+	if failures != nil {
+		all.Exit = exit.Environment
+	}
 	split := slices.ContainsFunc(slices.Concat(shards...), (*report.Document).Split)
 	for i, reports := range shards {
 		if requireSafe {
@@ -47,7 +53,7 @@ func (a *app) merge(files []string, f console.Reports, requireSafe bool) error {
 		if err != nil {
 			return exit.Usagef("%w", err)
 		}
-		if split && d.Test != nil && len(shards) == 1 {
+		if split && d.Test != nil && len(shards) == 1 && failures == nil {
 			return a.Finish(d, f)
 		}
 		all.Add(d)

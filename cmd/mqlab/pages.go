@@ -2,12 +2,10 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
@@ -54,7 +52,7 @@ func (a *app) writeResults(results []*result, file string) error {
 	case file == "":
 		return nil
 	case dirs == nil:
-		return fmt.Errorf("%s was not written, because no lab has run", file)
+		return fmt.Errorf("%s has no timeline, because no lab has run", file)
 	}
 	return a.writeRuns(dirs, file)
 }
@@ -72,7 +70,7 @@ func (a *app) writeRuns(dirs []string, file string) error {
 		}
 		runs = append(runs, r)
 	}
-	return a.writePage("HTML", file, page.OfRuns(runs, testcmd.Surroundings()).HTML)
+	return a.WriteReport(console.HTML, file, page.OfRuns(runs, testcmd.Surroundings()).HTML)
 }
 
 // faultRun reads the folder of a test's fault. The test's folder dir may have moved since the test.
@@ -111,18 +109,7 @@ func (a *app) writeTest(d *report.Document, l *labs.Lab, runs []page.Run, file s
 	}
 	p := page.OfTest(d, runs, testcmd.Surroundings())
 	if html {
-		return a.writePage("HTML", file, p.HTML)
+		return a.WriteReport(console.HTML, file, p.HTML)
 	}
-	return a.writePage("Markdown", file, p.Markdown)
-}
-
-func (a *app) writePage(kind, file string, write func(io.Writer) error) error {
-	if err := a.WriteReport(kind, file, write); err != nil {
-		return exit.EnvironmentError(err)
-	}
-	return nil
-}
-
-func isHTML(file string) bool {
-	return slices.Contains([]string{".html", ".htm"}, strings.ToLower(filepath.Ext(file)))
+	return a.WriteReport(console.Markdown, file, p.Markdown)
 }

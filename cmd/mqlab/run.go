@@ -76,9 +76,6 @@ func (f *runFlags) resolve() error {
 	case f.timeout < 0:
 		return exit.Usagef("--timeout must not be negative")
 	}
-	if err := f.reports.Check(); err != nil {
-		return err
-	}
 	if f.change.Hold != "" {
 		tty, err := interactive.Terminal()
 		if err != nil {
@@ -98,7 +95,9 @@ func (f *runFlags) resolve() error {
 
 func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 	a.Judges = true
-	f.reports.Clear(f.shard)
+	if err := a.Claim(f.reports); err != nil {
+		return err
+	}
 	if err := f.resolve(); err != nil {
 		return err
 	}

@@ -80,6 +80,16 @@ func New(version string, exit int, runs []Run) *Document {
 	return d
 }
 
+// wholeCommand is the name of the only run of a Failure.
+const wholeCommand = "mqlab"
+
+// Failure returns the document of a command that has ended before any verdict.
+func Failure(version string, exit int, why string) *Document {
+	return New(version, exit, []Run{{Lab: wholeCommand, Outcome: Failed, Exit: exit, Error: why}})
+}
+
+func (d *Document) isFailure() bool { return len(d.Runs) == 1 && d.Runs[0].Lab == wholeCommand }
+
 // lab groups the runs of a lab.
 type lab struct {
 	name string

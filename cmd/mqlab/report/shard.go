@@ -61,23 +61,34 @@ func Take[T any](s *Shard, items []T, name func(T) string) (share []T) {
 }
 
 // LoadShards reads reports, and groups them in the order of their shards. A missing shard has no report, and a shard
-// of split tests has several. Split tests without --shard form a single shard.
-func LoadShards(files []string) (shards [][]*Document, err error) {
+// of split tests has several. Split tests without --shard form a single shard. failures has the runs of the commands
+// that have ended before they knew their shard.
+func LoadShards(files []string) (shards [][]*Document, failures []Run, err error) {
 	var first Shard
 	for _, file := range files {
 		d, err := loadShard(file)
 		if err != nil {
-			return nil, fmt.Errorf("read %s: %w", file, err)
+			return nil, nil, fmt.Errorf("read %s: %w", file, err)
+		}
+		if d.isFailure() {
+			failures = append(failures, Run{Lab: file, Outcome: Failed, Exit: d.Exit, Error: d.Runs[0].Error})
+			continue
 		}
 		if shards == nil {
 			first, shards = d.Shard, make([][]*Document, d.Shard.Count)
 		}
 		if d.Shard.Count != first.Count || d.Shard.Selection != first.Selection {
-			return nil, fmt.Errorf("%s and %s belong to different runs: the number of shards or the selection differs", files[0], file)
+			return nil, nil, fmt.Errorf("%s and %s belong to different runs: the number of shards or the selection differs", files[0], file)
 		}
 		shards[d.Shard.Index-1] = append(shards[d.Shard.Index-1], d)
 	}
-	return shards, nil
+	return shards, failures, nil
+}
+
+// IsShard reports whether a file is the report of a shard or of a part.
+func IsShard(file string) bool {
+	d, err := loadShard(file)
+	return err == nil && !d.isFailure()
 }
 
 func loadShard(file string) (*Document, error) {
@@ -89,6 +100,7 @@ func loadShard(file string) (*Document, error) {
 	switch err := jsonsize.Unmarshal(b, d); {
 	case err != nil:
 		return nil, fmt.Errorf("the file is not a complete JSON report: %w", err)
+	case d.isFailure():
 	case !d.Shard.valid() && !d.Split():
 		return nil, errors.New("the file was not written with --shard and --json, or with --split and --json")
 	case d.Schema != 1:

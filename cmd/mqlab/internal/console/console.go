@@ -25,6 +25,9 @@ type Console struct {
 
 	spoke time.Time // of the latest line on Err
 	doing string    // see Doing
+
+	unwritten  []target // see Claim
+	lostReport bool
 }
 
 // New returns a console on two streams.
@@ -64,11 +67,11 @@ func (c *Console) ExitCode(err error) int {
 		}
 		return exit.Environment
 	}
-	if err == nil {
-		return exit.Held
+	if err != nil && err.Error() != "" {
+		c.Say("mqlab: %v", err)
 	}
-	if text := err.Error(); text != "" {
-		c.Say("mqlab: %s", text)
+	if c.lostReport {
+		return exit.Worst(exit.Code(err), exit.Environment)
 	}
 	return exit.Code(err)
 }

@@ -40,8 +40,8 @@ func (f *Reports) Flags(c *cobra.Command) {
 	c.Flags().Lookup("format").Hidden = true
 }
 
-// Check refuses two reports in the same file.
-func (f Reports) Check() error {
+// check refuses two reports in the same file.
+func (f Reports) check() error {
 	if f.json != "" && f.json == f.junit {
 		return exit.Usagef("--json and --junit cannot both write to %s", f.json)
 	}
@@ -54,11 +54,8 @@ func (f Reports) Check() error {
 	return nil
 }
 
-// Clear empties a shard's earlier JSON report, which must not pass for the report of a killed run.
-func (f Reports) Clear(shard report.Shard) {
-	if shard.Count > 0 && f.json != toOutput {
-		os.Truncate(f.json, 0) //nolint:errcheck // there may be no such file
-	}
+func (f Reports) targets() []target {
+	return []target{{JSON, f.json}, {JUnit, f.junit}, {SARIF, f.sarif}, {HTML, f.HTML}}
 }
 
 // Page returns the writer for the text output.
@@ -70,11 +67,11 @@ func (c *Console) Page(f Reports) io.Writer {
 }
 
 // WriteReports writes the requested reports and, under GitHub Actions, annotations and a step
-// summary. Write errors are printed but do not change the verdict.
+// summary. A write error is printed here, and ExitCode takes it into account.
 func (c *Console) WriteReports(d *report.Document, f Reports) {
-	c.Mention(c.WriteReport("JSON", f.json, d.JSON))
-	c.Mention(c.WriteReport("JUnit", f.junit, d.JUnit))
-	c.Mention(c.WriteReport("SARIF", f.sarif, func(w io.Writer) error { return d.SARIF(w, repository()) }))
+	for _, t := range []target{{JSON, f.json}, {JUnit, f.junit}, {SARIF, f.sarif}} {
+		c.Mention(c.WriteReport(t.format, t.file, t.format.writer(d)))
+	}
 	if !inActions() {
 		return
 	}
@@ -107,17 +104,6 @@ func (c *Console) Finish(d *report.Document, f Reports) error {
 		return nil
 	}
 	return exit.With(d.Exit, nil)
-}
-
-// WriteReport writes a report to a file or to standard output, unless file is empty.
-func (c *Console) WriteReport(kind, file string, write func(io.Writer) error) error {
-	switch file {
-	case "":
-		return nil
-	case toOutput:
-		return write(c.Out)
-	}
-	return WriteTo(file, os.O_TRUNC, "the "+kind+" report", write)
 }
 
 // WriteTo writes a file. how is os.O_TRUNC, os.O_APPEND or os.O_EXCL.

@@ -1,6 +1,7 @@
 package testcmd
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/internal/dotenv"
 )
 
 func (a *Tester) testCommand() *cobra.Command {
@@ -29,8 +31,7 @@ func (a *Tester) testCommand() *cobra.Command {
 		a.Judges, f.command, f.began = true, command, time.Now()
 		defer a.KeepTalking()()
 		single := len(command) > 0 || slices.ContainsFunc([]string{"queue", "topic", "message", "sample", "request", "probe", "compose", "image"}, c.Flags().Changed)
-		s.reports.Clear(f.split)
-		switch err := s.reports.Check(); {
+		switch err := cmp.Or(a.Claim(s.reports), a.ClaimPage(f.report), dotenv.Check()); {
 		case err != nil:
 			return err
 		case !single:

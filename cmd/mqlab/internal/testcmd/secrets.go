@@ -15,6 +15,9 @@ func Surroundings() []string {
 	return slices.Concat(os.Args, os.Environ(), dotenv.Mentions())
 }
 
+// HideSecrets removes the secrets of the surroundings from a text.
+func HideSecrets(text string) string { return secret.New(Surroundings()).Hide(text) }
+
 // filterOf returns the filter for a test. more holds further arguments or NAME=VALUE texts.
 func filterOf(l *labs.Lab, more ...string) *secret.Filter {
 	texts := slices.Concat(Surroundings(), more)

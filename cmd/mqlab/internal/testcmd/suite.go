@@ -1,6 +1,7 @@
 package testcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -49,8 +50,10 @@ func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
 
 // suite runs the tests of a configuration file in order. A test that cannot run does not stop the others.
 func (a *Tester) suite(ctx context.Context, s suiteFlags, given *pflag.FlagSet) error {
-	s.reports.Clear(s.shard)
 	tests, err := s.selected(given)
+	for _, f := range tests {
+		err = cmp.Or(err, a.ClaimPage(f.report))
+	}
 	if err != nil {
 		return err
 	}

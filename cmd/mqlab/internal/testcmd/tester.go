@@ -31,11 +31,11 @@ type Tester struct {
 
 // Commands returns the commands of this package.
 func (a *Tester) Commands() []*cobra.Command {
-	commands := []*cobra.Command{a.testCommand(), a.initCommand(), a.recordCommand()}
+	commands := []*cobra.Command{a.initCommand(), a.recordCommand()}
 	for _, c := range commands {
 		c.PreRunE = func(*cobra.Command, []string) error { return dotenv.Check() }
 	}
-	return append(commands, a.insideCommand())
+	return append(commands, a.testCommand(), a.insideCommand())
 }
 
 func (a *Tester) close(o *compose.Opener) { a.Mention(o.Close()) }
