@@ -72,6 +72,7 @@ type Sandbox struct {
 	broker  broker
 	notes   notes
 	hosts   neighbours
+	limits  limits // when the sandbox was opened
 
 	commands  []*command
 	starting  atomic.Pointer[command]
@@ -111,7 +112,7 @@ func open(ctx context.Context, c Config, fill func(*Sandbox) error) (*Sandbox, e
 			"Allow ptrace (kernel.yama.ptrace_scope 0 or 1; in a container, --cap-add SYS_PTRACE), "+
 			"or test in a Linux container with --compose SERVICE or --image IMAGE", err)
 	}
-	s := &Sandbox{Config: c, Fence: &launch.Fence{Closed: true}, notes: notes{print: c.Note}}
+	s := &Sandbox{Config: c, Fence: &launch.Fence{Closed: true}, notes: notes{print: c.Note}, limits: limitsOf(ownGroup())}
 	s.ctx, s.fail = context.WithCancelCause(connect.Through(ctx, nil))
 	s.clock.Store(new(tracer.Clock))
 	err := s.openNetwork()
@@ -234,6 +235,9 @@ func (s *Sandbox) Context(ctx context.Context) (context.Context, context.CancelF
 
 // Check returns why the sandbox cannot go on, or nil. The program is then not to blame for its failures.
 func (s *Sandbox) Check(ctx context.Context) error {
+	if err := s.checkResources(); err != nil {
+		s.fail(failure{err}) // a restore may free the space again
+	}
 	failed, _ := errors.AsType[failure](context.Cause(s.ctx))
 	err := cmp.Or(failed.error, s.network.Check())
 	for _, c := range s.commands {
