@@ -53,7 +53,7 @@ func (r *Report) Brief(w io.Writer) error {
 	b.WriteString("RESULT: " + r.Sum() + "; --evidence shows the log lines\n")
 	for _, res := range r.Results {
 		explained := len(r.Plain) > 0
-		if res.Outcome == Held || explained && res.Line == 0 { // the sentences restate the implicit delivery check
+		if res.Outcome == Held || explained && !res.isWritten() { // the sentences restate the implicit delivery check
 			continue
 		}
 		res.Timeline, res.Evidence = nil, nil
@@ -103,6 +103,9 @@ func (r *Report) outcome() string {
 	reason = cmp.Or(reason, "nothing was judged")
 	switch outcome {
 	case Held:
+		if r.Finding == nil && !slices.ContainsFunc(r.Results, Result.isWritten) {
+			return "no assertions; only the delivery check has passed"
+		}
 		return "all assertions passed"
 	case Violated:
 		return fmt.Sprintf("%d assertion(s) FAILED", such)
@@ -111,6 +114,9 @@ func (r *Report) outcome() string {
 	}
 	return "inconclusive: " + source.Printable(reason, ' ')
 }
+
+// isWritten reports whether the result is that of an assertion in a file, and not of the implicit delivery check.
+func (res Result) isWritten() bool { return res.Line > 0 }
 
 // String formats the result as in the text report.
 func (res Result) String() string {

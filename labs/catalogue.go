@@ -46,13 +46,14 @@ func NewCatalogue(expected fs.FS, registry *brokers.Registry) *Catalogue {
 }
 
 // In returns the user's labs in dir/labs and dir/expected. Fixtures in dir/messages take
-// precedence over built-in fixtures. A glob matches only the user's labs; a full name also finds
-// the labs of c.
+// precedence over built-in fixtures. A glob matches only the user's labs, and those of c for which dir has an
+// expected file; a full name also finds the other labs of c.
 func (c *Catalogue) In(dir string) (*Catalogue, error) {
-	if st, err := os.Stat(filepath.Join(dir, "labs")); err != nil || !st.IsDir() {
+	own := c.in(dir)
+	if !isFolder(own.labs, ".") && !isFolder(own.expected, ".") {
 		return nil, fmt.Errorf("read labs from %s: there is no folder labs", dir)
 	}
-	return c.in(dir), nil
+	return own, own.checkExpected()
 }
 
 func (c *Catalogue) in(dir string) *Catalogue {
@@ -70,6 +71,27 @@ func (c *Catalogue) in(dir string) *Catalogue {
 
 // Names lists every lab, sorted.
 func (c *Catalogue) Names() ([]string, error) {
+	names, err := c.scenarioNames()
+	if err != nil || c.others == nil {
+		return names, err
+	}
+	others, err := c.others.Names()
+	for _, id := range others {
+		if c.overrides(id) {
+			names = append(names, id)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), err
+}
+
+// overrides reports whether c has an expected file for a lab.
+func (c *Catalogue) overrides(id string) bool {
+	return c.hasExpected(id+".yaml") || c.hasExpected(path.Join(Any, path.Base(id))+".yaml")
+}
+
+// scenarioNames lists the labs whose scenarios c has, sorted.
+func (c *Catalogue) scenarioNames() ([]string, error) {
 	files, err := fs.Glob(c.labs, "*/*.yaml")
 	if err != nil {
 		return nil, fmt.Errorf("list the labs in %s: %w", c.labsDir, err)

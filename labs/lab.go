@@ -14,6 +14,7 @@ type Lab struct {
 	Name     string // consumer-crash
 	File     source.File
 	Expected source.File // empty: every message must be handled exactly once
+	BuiltIn  Origin
 	Scenario Scenario
 	Changed  Change
 	First    int64              // the number of the first generated message
@@ -23,6 +24,24 @@ type Lab struct {
 	ExpectedLines map[string]int
 
 	root source.Node // the scenario's file
+}
+
+// Origin says which files of a lab are a part of mqlab.
+type Origin struct{ Scenario, Expected bool }
+
+// Files names the files that a run of the lab uses.
+func (l *Lab) Files() string {
+	name := func(f source.File, builtIn bool) string {
+		if builtIn {
+			return f.Path + " (built in)"
+		}
+		return f.Path
+	}
+	scenario := name(l.File, l.BuiltIn.Scenario)
+	if l.Expected.Path == "" {
+		return scenario + " and no expected file"
+	}
+	return scenario + " and " + name(l.Expected, l.BuiltIn.Expected)
 }
 
 // Decode parses the lab's file into Scenario.

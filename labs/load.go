@@ -24,7 +24,13 @@ func (c *Catalogue) Load(id string) (*Lab, error) {
 	var err error
 	l.File, err = c.scenarioFile(l)
 	if errors.Is(err, fs.ErrNotExist) && c.others.has(id) {
-		return c.others.Load(id)
+		if !c.overrides(id) {
+			return c.others.Load(id)
+		}
+		l.File, err = c.others.scenarioFile(l)
+		l.BuiltIn.Scenario = c.others.isBuiltIn()
+	} else {
+		l.BuiltIn = Origin{Scenario: c.isBuiltIn(), Expected: c.isBuiltIn()}
 	}
 	if err != nil {
 		return nil, readError("the scenario of "+id, err)
@@ -130,3 +136,5 @@ func read(from fs.FS, dir, id string) (source.File, error) {
 	f.Text = string(b)
 	return f, nil
 }
+
+func (c *Catalogue) isBuiltIn() bool { return c.others == nil }

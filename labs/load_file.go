@@ -31,7 +31,11 @@ func (c *Catalogue) LoadFile(file string) ([]*Lab, error) {
 		return nil, fmt.Errorf("read the lab %s: %w", file, err)
 	}
 	if strings.HasSuffix(filepath.ToSlash(abs), path.Join("/labs", Any, name+".yaml")) {
-		return c.in(filepath.Join(file, "../../..")).loadShared(file, name)
+		home, err := c.In(filepath.Join(file, "../../.."))
+		if err != nil {
+			return nil, err
+		}
+		return home.loadShared(file, name)
 	}
 	l, err := c.loadSingle(source.File{Path: file, Text: string(b)}, folder, name)
 	if l == nil {
@@ -67,8 +71,14 @@ func (c *Catalogue) loadSingle(f source.File, folder, name string) (*Lab, error)
 	l.ID = l.Product + "/" + name
 	if up := filepath.Dir(folder); filepath.Base(up) == "labs" {
 		home := c.in(filepath.Dir(up))
+		if err := home.checkExpected(l.ID); err != nil {
+			return nil, err
+		}
 		l.Expected, err = home.expectedFile(l)
 		return home.complete(l, err)
+	}
+	if err := checkBeside(folder, path.Base(f.Path)); err != nil {
+		return nil, err
 	}
 	l.Expected, err = read(os.DirFS(folder), folder, name+".expected")
 	return c.in(folder).complete(l, err)

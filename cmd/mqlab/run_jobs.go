@@ -86,6 +86,9 @@ func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, p *scheduler.P
 		if len(jobs) > 1 {
 			a.Say("[%d/%d] %s #%d", started, len(jobs), jobs[i].lab.ID, jobs[i].round)
 		}
+		if jobs[i].round == 1 {
+			a.Note("%s uses %s", jobs[i].lab.ID, jobs[i].lab.Files())
+		}
 		results[i] = a.runOne(ctx, jobs[i], p)
 		a.print(results[i], len(jobs), f)
 	})
