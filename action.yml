@@ -67,4 +67,7 @@ runs:
       uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.artifact }}
-        path: ${{ inputs.working-directory }}/mqlab-report
+        # The run folders hold the program's whole output, which may quote copied rows that mqlab has not read.
+        path: |
+          ${{ inputs.working-directory }}/mqlab-report
+          !${{ inputs.working-directory }}/mqlab-report/runs

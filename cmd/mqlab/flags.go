@@ -43,7 +43,9 @@ func wrongArgs(c *cobra.Command) {
 // runFolders completes run folders below ./runs, and falls back to any folder.
 func runFolders(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
 	found, _ := filepath.Glob(filepath.Join("runs", "*", "*", "*")) // the constant pattern is valid
-	found = slices.DeleteFunc(found, func(dir string) bool { return !strings.HasPrefix(dir, typed) })
+	found = slices.DeleteFunc(found, func(dir string) bool {
+		return !strings.HasPrefix(dir, typed) || strings.HasPrefix(filepath.Base(dir), ".")
+	})
 	if len(found) == 0 {
 		return nil, cobra.ShellCompDirectiveFilterDirs
 	}

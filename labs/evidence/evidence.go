@@ -28,9 +28,12 @@ type Folder struct {
 // New creates ROOT/PRODUCT/LAB/TIME-RUN.partial. If watch is not nil, Note calls watch with each
 // moment.
 func New(root string, l *labs.Lab, run string, started time.Time, watch func(Moment)) (*Folder, error) {
-	parent := filepath.Join(root, l.Product, l.Name)
+	parent, err := MakeFolder(root, filepath.Join(l.Product, l.Name))
 	dir := filepath.Join(parent, started.UTC().Format("20060102T150405Z")+"-"+run+Partial)
-	if err := os.MkdirAll(dir, 0o777); err != nil {
+	if err == nil {
+		err = os.MkdirAll(dir, 0o700)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("create the run folder: %w", err)
 	}
 	e := &Folder{

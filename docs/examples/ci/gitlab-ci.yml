@@ -16,6 +16,5 @@ crash:
     - mqlab test --broker native --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --junit junit.xml
   artifacts:
     when: always
-    paths: [runs]
     reports:
       junit: junit.xml

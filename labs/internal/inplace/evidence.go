@@ -3,7 +3,6 @@ package inplace
 import (
 	"slices"
 
-	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -60,11 +59,8 @@ func (x *test) findings() []evidence.Finding { return x.judge(x.Recorder.History
 func (x *test) soFar(t *ledger.Trial) progress.Progress {
 	p := progress.Progress{Phase: progress.Injected, Number: t.Index, Finding: x.findings()[t.Index]}
 	x.Ledger.With(func(*ledger.Records) {
-		p.Trial, p.Output = new(t.Trial), map[string]*launch.Tail{}
+		p.Trial, p.Output = new(t.Trial), x.Hide.Output(t.Output)
 		p.Trial.Unmarked, p.Trial.Timeline.Moments = nil, slices.Clone(t.Timeline.Moments)
-		for step, tail := range t.Output {
-			p.Output[step] = new(slices.Clone(*tail))
-		}
 	})
 	if !x.Prober.Current() { // the probes say nothing while the program runs
 		p.Finding = evidence.Finding{Fault: t.Fault.Name}

@@ -33,6 +33,7 @@ func (d *Data) Temporary(server string) bool {
 
 // Inspect kills the program if a change or a publish of an instance may do harm.
 func (d *Data) Inspect(ctx context.Context, i *ledger.Instance, m moment.Moment, data []byte, ops []operation.Operation) {
+	d.LearnReads(ctx)
 	c := harm.Change{Moment: m, Data: data, Operations: ops}
 	switch m.Verb {
 	case moment.Send:
@@ -58,6 +59,13 @@ func (d *Data) Inspect(ctx context.Context, i *ledger.Instance, m moment.Moment,
 	case early != "":
 		d.Ledger.With(func(r *ledger.Records) { r.Avert(d.Guard.Older.Hide(early), i) })
 	}
+}
+
+// LearnReads learns the older rows of the SQLite databases that the program has read, which it may never change.
+func (d *Data) LearnReads(ctx context.Context) {
+	var paths []string
+	d.Ledger.With(func(r *ledger.Records) { r.EachRead(func(path string) { paths = append(paths, path) }) })
+	d.Guard.LearnFiles(ctx, paths)
 }
 
 func mayHideExpiry(c harm.Change) bool {

@@ -25,6 +25,9 @@ import (
 func (r *running) look(ctx context.Context) (f Look, _ error) {
 	r.watch.looking.Lock()
 	defer r.watch.looking.Unlock()
+	if r.data != nil {
+		r.data.LearnReads(ctx)
+	}
 	d, err := r.world.Changes(ctx)
 	if err != nil {
 		return f, err
@@ -32,7 +35,7 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 	f.Began, f.Ended, f.Sessions, f.Writes = r.began, r.now(), d.Sessions, d.Writes
 	r.watch.with(func() {
 		f.Processes = slices.Collect(maps.Keys(r.watch.threads))
-		f.Files, f.Removed = slices.Collect(maps.Keys(r.watch.ever)), slices.Collect(maps.Keys(r.watch.removed))
+		f.Files, f.Removed = r.hideNames(r.watch.ever), r.hideNames(r.watch.removed)
 		f.Moved = slices.Clone(r.watch.moved)
 	})
 	var queue store.Queue
@@ -52,10 +55,17 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 		f.Unread = append(f.Unread, cmp.Or(u.Store, u.Name))
 		isWork := u.Store != "" || r.watch.wrote(store.Family(u.Name))
 		if isWork && !r.ignores(u.Store, u.Name) {
-			f.Gaps = append(f.Gaps, history.Gap{Place: u.Name, Why: u.Err.Error(), Unread: true, Counts: len(r.Setup.Probes) == 1})
+			f.Gaps = append(f.Gaps, history.Gap{Place: r.Hide.Older.HideName(u.Name), Why: r.Hide.Text(u.Err.Error()), Unread: true, Counts: len(r.Setup.Probes) == 1})
 		}
 	}
 	return f, nil
+}
+
+func (r *running) hideNames(files map[string]bool) (names []string) {
+	for name := range files {
+		names = append(names, r.Hide.Older.HideName(name))
+	}
+	return names
 }
 
 // addUnlisted reads the servers that have no snapshot, such as that of a --server command. They cannot be compared, but
@@ -109,6 +119,9 @@ func (r *running) ignores(server, name string) bool {
 func (r *running) addChange(f *Look, c store.Change, queue store.Queue) {
 	t := c.After
 	place := compare.TableID{Store: t.Store, Database: c.Database, Name: t.Name}
+	if t.Kind == labs.ProbeFile || t.Kind == labs.ProbeRedis {
+		place.Name = r.Hide.Older.HideName(t.Name)
+	}
 	table := compare.Table{
 		Kind: t.Kind, Columns: t.Columns, Before: c.Before.Rows, After: t.Rows, InQueue: queue.Has(t), Repeats: probes.Name(r.Test.Events, t.Name),
 	}
@@ -125,7 +138,7 @@ func (r *running) addChange(f *Look, c store.Change, queue store.Queue) {
 	case isFile && !r.isWork(t, f.Numbers):
 		return
 	case isFile && sharedBinary(c):
-		f.Gaps = append(f.Gaps, history.Gap{Place: t.Name, Why: "mqlab does not know its binary format", Probed: r.hasProbeFor(t.Name)})
+		f.Gaps = append(f.Gaps, history.Gap{Place: place.Name, Why: "mqlab does not know its binary format", Probed: r.hasProbeFor(t.Name)})
 	default:
 		f.Tables.Add(place, table)
 	}

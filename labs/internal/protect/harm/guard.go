@@ -93,6 +93,7 @@ type Guard struct {
 	databases   map[address]*older.Database // nil for one that cannot be read
 	sqlite      map[string]*sqlite          // by path
 	files       map[string]bool             // whether each has content from before the test
+	examined    map[string]bool             // the files that LearnFiles has seen
 	unread      bool                        // the program uses a database that mqlab cannot read
 	uncommitted map[address][]edit          // by connection
 	habits      habits
@@ -112,7 +113,7 @@ func New(c Config) *Guard {
 func withCatalog(c Config, catalog *older.Catalog) *Guard {
 	return &Guard{
 		Config: c, Older: catalog,
-		databases: map[address]*older.Database{}, sqlite: map[string]*sqlite{}, files: map[string]bool{},
+		databases: map[address]*older.Database{}, sqlite: map[string]*sqlite{}, files: map[string]bool{}, examined: map[string]bool{},
 		uncommitted: map[address][]edit{}, habits: newHabits(), exports: newExports(catalog), copies: copies{state: c.State, of: map[string]string{}},
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/protect/older"
+	"github.com/mqlab/mqlab/labs/internal/store"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -71,6 +72,21 @@ func (g *Guard) checkCommit(ctx context.Context, c Change, db *sqlite) (early st
 		return "a change to " + table + " in " + path, nil
 	}
 	return "", nil
+}
+
+// LearnFiles learns the rows of those files that are older SQLite databases, so that no report shows them.
+func (g *Guard) LearnFiles(ctx context.Context, paths []string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, path := range paths {
+		if g.examined[path] {
+			continue
+		}
+		g.examined[path] = true
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && g.learner.isOld(path) && store.IsSQLite(path) {
+			g.learner.openSQLite(ctx, path)
+		}
+	}
 }
 
 // openSQLite reads a database before the program's first write to it.

@@ -34,6 +34,7 @@ type Catalog struct {
 
 	mu        sync.Mutex          // is never held during a read
 	values    map[string][]*Value // by their first word
+	inNames   map[string]bool     // the general forms of the values that the program has put into names
 	size      int
 	populated bool // a table has older rows
 	partial   bool // a table that the program uses is incomplete
@@ -42,7 +43,7 @@ type Catalog struct {
 // New returns an empty catalog. ours reports whether a text mentions a message of any test, and message is the
 // template of this test's messages.
 func New(ours func(text string) bool, message string) *Catalog {
-	return &Catalog{ours: ours, message: message, values: map[string][]*Value{}}
+	return &Catalog{ours: ours, message: message, values: map[string][]*Value{}, inNames: map[string]bool{}}
 }
 
 // Database lists the tables with older rows.
@@ -69,6 +70,9 @@ func (c *Catalog) Open(ctx context.Context, p labs.Probe) (_ *Database, err erro
 		d.tables[strings.ToLower(table)] = &Table{Name: table}
 		return false
 	})
+	if p.Kind == labs.ProbeRedis {
+		c.addKeys(d.tables)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err != nil {

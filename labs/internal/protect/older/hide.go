@@ -32,6 +32,16 @@ func placeholder(text string) string {
 // Hide replaces the known values of older rows in a sentence. A short number, or a word that several rows have, may stand
 // there by chance, and stays. So does what the message has too.
 func (c *Catalog) Hide(text string) string {
+	return c.replace(text, func(v *Value) string {
+		if !c.isTelling(v) {
+			return ""
+		}
+		return placeholder(v.Text)
+	})
+}
+
+// replace puts the result of with in the place of each known value in a text, unless that result is empty.
+func (c *Catalog) replace(text string, with func(*Value) string) string {
 	c.mu.Lock()
 	found := c.find(text)
 	c.mu.Unlock()
@@ -39,8 +49,11 @@ func (c *Catalog) Hide(text string) string {
 	var hidden strings.Builder
 	done := 0
 	for _, o := range found {
-		if o.at >= done && c.isTelling(o.Value) {
-			hidden.WriteString(text[done:o.at] + placeholder(o.Text))
+		if o.at < done {
+			continue
+		}
+		if substitute := with(o.Value); substitute != "" {
+			hidden.WriteString(text[done:o.at] + substitute)
 			done = o.at + len(o.Text)
 		}
 	}
@@ -84,7 +97,7 @@ func (c *Catalog) HideValue(value string) string {
 	return c.Hide(value)
 }
 
-// HideMoment hides the data of a write, but not its command. A pattern that was saved with that data still matches.
+// HideMoment hides the data of a write and the name of its file, but not its command. A pattern that was saved with that data still matches.
 func (c *Catalog) HideMoment(m moment.Moment) moment.Moment {
 	plain := m
 	switch {
@@ -92,11 +105,15 @@ func (c *Catalog) HideMoment(m moment.Moment) moment.Moment {
 		m.Text = sqlString().ReplaceAllStringFunc(m.Text, c.hideString)
 		m.Text = longNumber().ReplaceAllStringFunc(m.Text, c.Hide)
 	case m.Verb == moment.Send && !m.Rest:
+		c.hidePath(m.Text) // a key is a name too
 		m.Text, m.Title = c.hideArguments(m.Text), c.hideArguments(m.Title)
 	default:
 		m.Text = c.Hide(m.Text)
 	}
-	if m.Text != plain.Text || m.Title != plain.Title {
+	if inSQLite := m.Provisional || m.Commits(); m.Verb != moment.Send && !inSQLite {
+		m.Target, m.From = c.hidePath(m.Target), c.hidePath(m.From)
+	}
+	if m.Text != plain.Text || m.Title != plain.Title || m.Target != plain.Target {
 		m.Plain = cmp.Or(m.Plain, &plain)
 	}
 	return m

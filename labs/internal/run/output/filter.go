@@ -19,6 +19,15 @@ type Filter struct {
 // Text hides them in something that the program has printed.
 func (f Filter) Text(text string) string { return f.Older.Hide(f.Secrets(text)) }
 
+// Output returns a copy of a trial's output without the texts of older rows. Its secrets are hidden when it is saved.
+func (f Filter) Output(steps map[string]*launch.Tail) map[string]*launch.Tail {
+	hidden := map[string]*launch.Tail{}
+	for step, tail := range steps {
+		hidden[step] = new(launch.Tail(f.Older.Hide(string(*tail))))
+	}
+	return hidden
+}
+
 // Value hides a value from a store. Only the name of its column may show that it is a secret.
 func (f Filter) Value(column, value string) string {
 	named := column + "=" + value

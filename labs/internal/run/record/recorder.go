@@ -122,7 +122,7 @@ func (rec *Recorder) Finish(h *history.History, now time.Time, looks time.Durati
 			h.Trials[i].Timeline = cloneTimeline(t.Timeline)
 			rec.Hide.Timeline(&h.Trials[i].Timeline)
 			h.Profile.Noise = units.Noise(slices.Concat(h.Profile.Noise, t.Line, t.Recovery), r.Matters)
-			outputs = append(outputs, CloneOutput(t.Output))
+			outputs = append(outputs, rec.Hide.Output(t.Output))
 		}
 	})
 	// The program may work during a look or beside a start, so the waits are what is left.
