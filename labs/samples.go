@@ -65,6 +65,7 @@ func withTexts(samples []message.Sample, change func([]string) []string) []messa
 }
 
 func (c *checker) samples(t *Test) {
+	c.refuse(t.Producer != nil && (!c.sc.Sampled() || len(t.Producer.Command) == 0), "$.test.producer", "a producer requires a command and samples")
 	if !c.sc.Sampled() {
 		return
 	}

@@ -19,6 +19,7 @@ type binding struct {
 	Destination string `json:"destination"`
 	Kind        string `json:"destination_type"`
 	RoutingKey  string `json:"routing_key"`
+	Arguments   any    `json:"arguments"`
 }
 
 func (b binding) route() message.Route {

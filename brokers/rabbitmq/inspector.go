@@ -77,6 +77,8 @@ var errTick = errors.New("a quorum queue updates its metrics once per tick, and 
 type queue struct {
 	Name           string `json:"name"`
 	Type           string `json:"type"`
+	Exclusive      bool   `json:"exclusive"`
+	AutoDelete     bool   `json:"auto_delete"`
 	Ready          int64  `json:"messages_ready"`
 	Unacknowledged int64  `json:"messages_unacknowledged"`
 	// Both are objects, but some versions write an empty object as a list.

@@ -1,40 +1,15 @@
 package rabbitmq
 
 import (
-	"context"
 	"encoding/json"
+	"math"
 	"strconv"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/internal/message"
 )
-
-// Listen implements brokers.Listener with an exclusive queue, which ends with the connection.
-func (Driver) Listen(ctx context.Context, at brokers.Address, l brokers.Listening) error {
-	return administer(ctx, at, "listen with a temporary queue", func(ch *amqp.Channel) error {
-		q, err := ch.QueueDeclare("", false, true, true, false, nil)
-		if err != nil {
-			return err
-		}
-		for _, r := range l.Routes {
-			if err := ch.QueueBind(q.Name, r.RoutingKey, r.Exchange, false, nil); err != nil {
-				return err
-			}
-		}
-		deliveries, err := ch.Consume(q.Name, "", true, true, false, false, nil)
-		if err != nil {
-			return err
-		}
-		l.Ready()
-		for d := range deliveries {
-			l.Take(sampleOf(d))
-		}
-		return brokers.ErrConnectionLost
-	})
-}
 
 func sampleOf(d amqp.Delivery) message.Sample {
 	return message.Routed(message.Route{Exchange: d.Exchange, RoutingKey: d.RoutingKey}, map[string]any{
@@ -78,6 +53,10 @@ func ofJSON(value any) any {
 	case []any:
 		for i := range v {
 			v[i] = ofJSON(v[i])
+		}
+	case float64: // the management API's numbers
+		if v == math.Trunc(v) {
+			return int64(v)
 		}
 	case json.Number:
 		if n, err := v.Int64(); err == nil {

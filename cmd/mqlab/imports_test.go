@@ -124,7 +124,7 @@ func allowed() map[string][]string {
 		// The way of a message to its handler.
 		"mqlab/labs/internal/sandbox/registry": {},
 		"mqlab/internal/textfile":              {},
-		"mqlab/cmd/mqlab/internal/samples":     {"mqlab/internal/textfile", "mqlab/labs/source"},
+		"mqlab/cmd/mqlab/internal/samples":     {"mqlab/labs", "mqlab/labs/source"},
 		"mqlab/labs/internal/topology":         {"mqlab/brokers", "mqlab/gate/wire", "mqlab/labs"},
 
 		// The sandbox.
@@ -257,6 +257,7 @@ func allowed() map[string][]string {
 			"mqlab/labs/internal/protect/harm", "mqlab/labs/internal/run", "mqlab/labs/internal/run/PART", "mqlab/labs/internal/sandbox",
 			"mqlab/labs/internal/sandbox/quickstart", "mqlab/labs/internal/sent", "mqlab/labs/internal/store/connect",
 			"mqlab/labs/internal/topology", "mqlab/labs/probe", "mqlab/labs/propose", "mqlab/labs/servers", "mqlab/labs/source",
+			"mqlab/labs/survey",
 		},
 		"mqlab/internal/stacks": {"mqlab/gate/moment", "mqlab/gate/tracer"},
 

@@ -32,6 +32,9 @@ func (t *Test) withSandbox(ctx context.Context, c sandbox.Config, use func(*sand
 	if err := t.setUp(ctx, box); err != nil {
 		return nil, err
 	}
+	if err := t.runProducer(ctx, box); err != nil {
+		return nil, err
+	}
 	result, err := use(box)
 	if ctx.Err() == nil && result != nil {
 		box.MentionUnused()

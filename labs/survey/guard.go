@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/launch"
@@ -26,6 +27,7 @@ type guard struct {
 	stores *store.Stores
 	fence  *launch.Fence
 	box    harm.Sandbox
+	wrote  atomic.Bool // the program has changed some data
 
 	mu      sync.Mutex
 	stopped error
@@ -69,6 +71,9 @@ func (g *guard) start(ctx context.Context, l *launch.Launcher, o launch.Options)
 		defer g.mu.Unlock()
 		m, ops := namer.Describe(m, data)
 		g.stores.Note(m, data, ops, false)
+		if m.Changes() && !m.Datagram && !strings.HasPrefix(m.Target, mock.Prefix) {
+			g.wrote.Store(true)
+		}
 		if _, err := g.Check(ctx, harm.Change{Moment: m, Data: data, Operations: ops, Temporary: g.temporary(m)}.In(g.box)); err != nil {
 			g.stopped = cmp.Or(g.stopped, err)
 			process.Kill()

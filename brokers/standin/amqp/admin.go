@@ -6,9 +6,10 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers/internal/simclock"
+	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
-// manage serves the management API requests that the driver makes: the list of bindings, and that of queues
+// manage serves the management API requests that the driver makes: the lists of exchanges and bindings, and that of queues
 // with their ready and unacknowledged totals. The requests below /mqlab are extensions; see brokers.Clock and brokers.Ager.
 func (s *Server) manage(w http.ResponseWriter, r *http.Request) {
 	user, password, _ := r.BasicAuth()
@@ -32,6 +33,8 @@ func (s *Server) manage(w http.ResponseWriter, r *http.Request) {
 		writeJSON(w, http.StatusOK, s.b.nextDue())
 	case r.Method == http.MethodGet && r.URL.EscapedPath() == "/api/bindings/%2F":
 		writeJSON(w, http.StatusOK, s.b.bindings())
+	case r.Method == http.MethodGet && r.URL.EscapedPath() == "/api/exchanges/%2F":
+		writeJSON(w, http.StatusOK, s.b.exchangeTypes())
 	case r.Method != http.MethodGet || r.URL.EscapedPath() != "/api/queues/%2F":
 		writeJSON(w, http.StatusNotImplemented, map[string]string{"error": "not_implemented", "reason": r.Method + " " + r.URL.Path + " is not supported by mqlab's simulated broker"})
 	default:
@@ -49,6 +52,8 @@ type totals struct {
 	Ready          int            `json:"messages_ready"`
 	Unacknowledged int            `json:"messages_unacknowledged"`
 	Arguments      map[string]any `json:"arguments,omitempty"`
+	Exclusive      bool           `json:"exclusive,omitempty"`
+	AutoDelete     bool           `json:"auto_delete,omitempty"`
 }
 
 func (b *broker) totals() []totals {
@@ -63,29 +68,45 @@ func (b *broker) totals() []totals {
 			if q.ttl >= 0 {
 				arguments["x-message-ttl"] = q.ttl
 			}
+			if q.idle >= 0 {
+				arguments["x-expires"] = q.idle
+			}
 			if q.deadLetter {
 				arguments["x-dead-letter-exchange"] = q.dlx
 			}
-			list = append(list, totals{q.name, "/", q.kind, q.ready.len() + q.unacked, q.ready.len(), q.unacked, arguments})
+			list = append(list, totals{q.name, "/", q.kind, q.ready.len() + q.unacked, q.ready.len(), q.unacked, arguments, q.owner != nil, q.autoDelete})
 		}
 		return nil
 	})
 	return list
 }
 
-func (b *broker) bindings() []map[string]string {
-	list := []map[string]string{}
-	add := func(exchange, queue, key string) {
-		list = append(list, map[string]string{"source": exchange, "destination": queue, "destination_type": "queue", "routing_key": key})
+func (b *broker) exchangeTypes() (list []map[string]string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, x := range b.exchanges {
+		list = append(list, map[string]string{"name": x.name, "type": x.kind})
+	}
+	return list
+}
+
+func (b *broker) bindings() []map[string]any {
+	list := []map[string]any{}
+	add := func(exchange, queue, key string, args wire.Table) {
+		arguments := map[string]any{}
+		for _, field := range args {
+			arguments[field.Name] = field.Value
+		}
+		list = append(list, map[string]any{"source": exchange, "destination": queue, "destination_type": "queue", "routing_key": key, "arguments": arguments})
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for name := range b.queues {
-		add("", name, name)
+		add("", name, name, nil)
 	}
 	for _, x := range b.exchanges {
 		for _, bd := range x.bindings {
-			add(x.name, bd.q.name, bd.key)
+			add(x.name, bd.q.name, bd.key, bd.args)
 		}
 	}
 	return list

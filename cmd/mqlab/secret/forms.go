@@ -17,6 +17,8 @@ const (
 	gap = `(?:=|['"]?,? +['"]?)`
 	// word matches a value without quotes.
 	word = `([^\s'"\\,;&\]}]+)`
+	// jsonMember matches a secret in JSON, with its escapes.
+	jsonMember = name + `" ?: ?"((?:[^"\\]|\\.)+)"`
 	// user matches a URL from the end of its scheme to its password.
 	user = `://[^\s:/@]*:`
 )
@@ -49,6 +51,8 @@ func newForms() forms {
 			`(?:^| )(?:-u|--user)[ =]['"]?[^\s:'"]+:([^\s'"]*[^\s'"\d][^\s'"]*)`, // as for curl, but not UID:GID
 			`--[\w-]*`+name+gap+word,
 			name+`(?: ?= ?|\\?": ?|: )\\?"([^"\\]+)`,
+			jsonMember,
+			`(?-i:(eyJ[\w-]+\.eyJ[\w-]+\.[\w-]*))`, // a JSON Web Token
 			name+`(?:=| = |': )'([^'\\,\s][^']*)'`,
 			name+`=(?:'\\')?'*`+word,
 			`(?:password|token|api-key): '?`+word,
@@ -62,7 +66,7 @@ func newForms() forms {
 		username: regexp.MustCompile(`(?:(?:USER|USERNAME|_DB|DATABASE|DB_NAME)=|://)([\w-]+)(?:$|[:@])`),
 		address:  regexp.MustCompile(`([\w.-]+)[=\x00]https?://[^/\s\x00]+/([^\s?#'",\x00]+)`),
 		words:    regexp.MustCompile(`^(([A-Z]?[a-z]{2,15}|v\d+)([A-Z][a-z]{2,15})*([_.:-]|$))+$`),
-		standIn:  regexp.MustCompile(`^(\$\{(env|broker)\.|(\$[\d#]+|\$\{?[A-Z_]+\}?|\?|%s)\)*$)`),
+		standIn:  regexp.MustCompile(`^(` + Mask + `-\d+$|\$\{(env|broker)\.|(\$[\d#]+|\$\{?[A-Z_]+\}?|\?|%s)\)*$)`),
 	}
 }
 
@@ -77,7 +81,7 @@ func compile(patterns ...string) (all []*regexp.Regexp) {
 // program's whole output.
 var hints = []string{
 	"@", "pass", "pw", "secret", "token", "credential", "cookie", "auth", "key", "sig", "bearer", "login", "-u",
-	"/services/", "/webhooks/",
+	"/services/", "/webhooks/", "eyj",
 }
 
 // span is the place of a secret in a text.

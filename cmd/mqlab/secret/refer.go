@@ -33,6 +33,9 @@ func (f *Filter) Refer(l *labs.Lab, environment []string) *labs.Lab {
 	return l.WithSettings(func(texts []string) []string { return f.replaceArguments(texts, r.spans, r.reference) })
 }
 
+// numberedVariable begins the name of a variable for a secret that no variable has held.
+const numberedVariable = "MQLAB_SECRET_"
+
 var variableName = regexp.MustCompile(`^\w+$`)
 
 // offer notes a variable that holds a secret. A variable that only contains a secret must be set.
@@ -65,7 +68,7 @@ func (r *references) spans(text string) []span {
 func (r *references) reference(secret string) string {
 	for r.names[secret] == "" {
 		r.numbered++
-		if name := fmt.Sprint("MQLAB_SECRET_", r.numbered); !r.taken[name] {
+		if name := fmt.Sprint(numberedVariable, r.numbered); !r.taken[name] {
 			r.names[secret] = name
 		}
 	}

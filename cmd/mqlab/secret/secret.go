@@ -52,6 +52,9 @@ func New(texts []string, all ...*labs.Lab) *Filter {
 		public += " " + l.ID + " " + l.Scenario.Destination.Name()
 	}
 	f := &Filter{forms: newForms(), public: strings.Fields(strings.ReplaceAll(public, "/", " ")), known: map[known]bool{}}
+	for _, secret := range afterShortFlags(texts) {
+		f.add("", secret)
+	}
 	var names []string
 	previous := ""
 	for _, text := range texts {

@@ -106,12 +106,24 @@ func (c *Console) Finish(d *report.Document, f Reports) error {
 	return exit.With(d.Exit, nil)
 }
 
-// WriteTo writes a file. how is os.O_TRUNC, os.O_APPEND or os.O_EXCL.
+// WriteTo writes a file. how is os.O_TRUNC or os.O_APPEND.
 func WriteTo(file string, how int, what string, write func(io.Writer) error) error {
+	return writeFile(file, how, 0o666, what, write)
+}
+
+// CreatePrivate writes a new file that only the user can read, because it may hold a secret that mqlab has not recognized.
+func CreatePrivate(file, text string) error {
+	return writeFile(file, os.O_EXCL, 0o600, file, func(w io.Writer) error {
+		_, err := io.WriteString(w, text)
+		return err
+	})
+}
+
+func writeFile(file string, how int, mode os.FileMode, what string, write func(io.Writer) error) error {
 	err := os.MkdirAll(filepath.Dir(file), 0o777)
 	var f *os.File
 	if err == nil {
-		f, err = os.OpenFile(file, os.O_WRONLY|os.O_CREATE|how, 0o666)
+		f, err = os.OpenFile(file, os.O_WRONLY|os.O_CREATE|how, mode)
 	}
 	if err == nil {
 		err = errors.Join(write(f), f.Close())

@@ -16,6 +16,7 @@ import (
 
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/internal/textfile"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -27,7 +28,8 @@ const (
 
 // File is the content of a sample file.
 type File struct {
-	Broker   string           `json:"broker"` // the product; may be empty
+	Broker   string           `json:"broker"`   // the product; may be empty
+	Producer *labs.SampleProducer   `json:"producer"` // may be nil
 	Messages []message.Sample `json:"messages"`
 }
 
@@ -70,6 +72,9 @@ func parseYAML(text textfile.File) (f File, _ error) {
 	if err != nil {
 		return f, cmp.Or(text.Conflict(), err)
 	}
+	if f.Producer != nil && len(f.Producer.Command) == 0 {
+		return f, file.ErrorAt(root.Find("$.producer").Place, "a producer requires a command")
+	}
 	for i := range f.Messages {
 		if place, err := f.Messages[i].Check(); err != nil {
 			return f, file.ErrorAt(root.Find(fmt.Sprintf("$.messages[%d].%s", i, place)).Place, err.Error())
@@ -81,8 +86,8 @@ func parseYAML(text textfile.File) (f File, _ error) {
 // Text returns the file as YAML.
 func (f File) Text() string {
 	var b strings.Builder
-	b.WriteString("# Real messages for mqlab test --sample. The bodies are as they were sent.\n")
-	b.WriteString(source.Encode(File{Broker: f.Broker}) + "messages:\n")
+	b.WriteString("# Real messages for mqlab test --sample.\n")
+	b.WriteString(source.Encode(File{Broker: f.Broker, Producer: f.Producer}) + "messages:\n")
 	for _, m := range f.Messages {
 		lines := cmp.Or(strings.TrimSuffix(source.Encode(m), "\n"), "{}")
 		b.WriteString("  - " + strings.ReplaceAll(lines, "\n", "\n    ") + "\n")

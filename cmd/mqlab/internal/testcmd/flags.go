@@ -293,6 +293,7 @@ func (f *testFlags) scenario(probes []string) labs.Scenario {
 		sc.Test.MoreProbes = probes[1:]
 	}
 	sc.Test.Samples, _ = f.chosenSamples()
+	sc.Test.Producer = f.recorded.Producer
 	sc.SetMessage(f.message)
 	sc.Destination.Queue, sc.Destination.Topic = f.queue, f.topic
 	return sc

@@ -3,7 +3,6 @@ package testcmd
 import (
 	"context"
 	"fmt"
-	"io"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -61,10 +60,7 @@ func (a *Tester) initCommand() *cobra.Command {
 			f.broker = f.lastingBrokers()
 			text = f.entry(flags)
 		}
-		err := console.WriteTo(ConfigFile, os.O_EXCL, ConfigFile, func(w io.Writer) error {
-			_, err := io.WriteString(w, configHead+text)
-			return err
-		})
+		err := console.CreatePrivate(ConfigFile, configHead+text)
 		if err == nil {
 			a.Say("wrote %s; check the file, then try: mqlab test --dry", ConfigFile)
 		}

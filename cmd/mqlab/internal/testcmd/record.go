@@ -19,6 +19,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/samples"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/survey"
 )
 
@@ -36,11 +37,11 @@ func (a *Tester) recordCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "record --broker BROKER [flags] [-- COMMAND...]", Short: "save real messages for test --sample",
 		Long: "record saves messages with their body, key, headers, properties and route.\n\n" +
-			"With a broker's URL, record copies the new messages of a topic or an exchange. It takes nothing from a\n" +
-			"consumer, and commits no offset. It ends after --count messages, after --timeout, or at Ctrl-C.\n\n" +
-			"With a command, record saves what the command publishes. Those messages go to a simulated broker and\n" +
-			"reach no consumer. It ends with the command, after --timeout, or at Ctrl-C.\n\n" +
-			"Secrets in headers are replaced. Bodies are saved as they are. An existing file is never changed.",
+			"With a broker's URL, record copies the new messages of a topic or an exchange. It changes no routing, and\n" +
+			"commits no offset. It ends after --count messages, after --timeout, or at Ctrl-C.\n\n" +
+			"With a command, record saves what the command publishes in the sandbox. It ends with the command, after\n" +
+			"--timeout, or at Ctrl-C. If the command has written data, the file names it, and a test runs it again.\n\n" +
+			"Secrets in headers and bodies are replaced. An existing file is never changed.",
 		Example: `  mqlab record --broker kafka://localhost:9092 --topic orders
   mqlab record --broker amqp://localhost --exchange events --routing-key order.paid
   mqlab record --broker kafka -- python3 place_order.py`,
@@ -53,22 +54,22 @@ func (a *Tester) recordCommand() *cobra.Command {
 		return a.record(ctx, &f)
 	})
 	s, t := c.Flags(), &f.test
+	ofTest := t.flags()
 	s.SortFlags = false
 	s.SetInterspersed(false)
 	s.StringVar(&f.from, "broker", "", "the URL of your `BROKER`; with a command, only the product's name")
 	s.StringVar(&t.topic, "topic", "", "save the messages of `TOPIC`")
 	s.StringVar(&t.queue, "queue", "", "save the messages that the bindings of `QUEUE` bring, or that the command sends straight to it")
 	s.StringVar(&t.route.Exchange, "exchange", "", "save the messages of the exchange `NAME`")
-	s.StringVar(&t.route.RoutingKey, "routing-key", "", "only those with this `KEY`, which a direct exchange requires")
+	s.StringVar(&t.route.RoutingKey, "routing-key", "", "only those with this `KEY`")
 	s.StringVar(&t.route.Tag, "tag", "", "only those with this `TAG`")
 	s.BoolVar(&f.earlier, "earlier", false, "begin with the oldest message that the topic keeps")
 	s.IntVar(&f.count, "count", 20, "save at most `N` messages")
 	s.DurationVar(&t.timeout, "timeout", 5*time.Minute, "end after this time")
 	s.StringVar(&f.output, "output", "sample.yaml", "write the messages to `FILE`")
-	ofTest := new(testFlags).flags()
-	s.StringArrayVar(&t.env, "env", nil, ofTest.Lookup("env").Usage)
-	s.BoolVar(&t.sandbox, "sandbox", false, "run the command on private copies of its databases and files")
-	s.BoolVar(&t.disposable, "disposable", false, "the command may change or delete older data")
+	for _, name := range []string{"env", "setup", "server", "copy", "login", "mock", "reach", "disposable", "sandbox"} {
+		s.AddFlag(ofTest.Lookup(name))
+	}
 	return c
 }
 
@@ -138,7 +139,11 @@ func (a *Tester) record(ctx context.Context, f *recordFlags) (err error) {
 	if f.address.IsZero() {
 		r.full = func() { a.Say("that is enough; mqlab waits for the end of the command, or for Ctrl-C") }
 		_, err = l.survey(ctx, func(p survey.Program, d brokers.Driver, at brokers.Address, protocol wire.Protocol) error {
-			return p.Record(ctx, d, at, protocol, r.take)
+			wrote, err := p.Record(ctx, d, at, protocol, survey.Recording{Take: r.take})
+			if wrote {
+				r.file.Producer = &labs.SampleProducer{Command: f.test.command, Env: f.test.env, Folder: folderFrom(f.output)}
+			}
+			return err
 		})
 	} else {
 		r.full = stop
@@ -153,25 +158,12 @@ func (a *Tester) record(ctx context.Context, f *recordFlags) (err error) {
 	return nil
 }
 
-func (a *Tester) listen(ctx context.Context, f *recordFlags, take func(message.Sample)) (err error) {
+func (a *Tester) listen(ctx context.Context, f *recordFlags, take func(message.Sample)) error {
 	t := &f.test
-	l := brokers.Listening{
-		Topic: t.topic, Earlier: f.earlier, Routes: []message.Route{t.route.Or(message.Route{RoutingKey: "#"})}, Take: take,
+	return t.driver.(brokers.Listener).Listen(ctx, f.address, brokers.Listening{
+		Topic: t.topic, Earlier: f.earlier, Queue: t.queue, Route: t.route, Take: take,
 		Ready: func() {
 			a.Say("waiting for %d message(s) of %s; Ctrl-C saves those so far", f.count, t.topic+t.queue+t.route.Exchange)
 		},
-	}
-	if t.queue != "" {
-		if l.Routes, err = t.driver.(brokers.Exchanger).Bindings(ctx, f.address, t.queue); err != nil {
-			return err
-		}
-	}
-	if l.Routes == nil {
-		return fmt.Errorf("%s has no binding, so mqlab cannot copy its messages without taking them; "+
-			`record the producer's command, or give --sample the JSON of "Get messages"`, t.queue)
-	}
-	if t.topic == "" {
-		a.Say("on an exchange that shares messages out, such as x-consistent-hash, or has an alternate exchange, this can take messages from your consumers")
-	}
-	return t.driver.(brokers.Listener).Listen(ctx, f.address, l)
+	})
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/samples"
 	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -77,18 +77,21 @@ func (r *recording) save() error {
 	if r.file.Messages == nil {
 		return errors.New("no message has arrived" + r.flags.advice())
 	}
-	path := r.flags.output
-	err := console.WriteTo(path, os.O_EXCL, path, func(w io.Writer) error {
-		_, err := io.WriteString(w, r.file.Text())
+	path, plain := r.flags.output, r.file.Text()
+	t := secret.ReferInSamples(&labs.Test{Samples: r.file.Messages, Producer: r.file.Producer}, Surroundings(), os.Environ())
+	r.file.Messages, r.file.Producer = t.Samples, t.Producer
+	if err := console.CreatePrivate(path, r.file.Text()); err != nil {
 		return err
-	})
-	if err != nil {
-		return err
+	}
+	if r.file.Text() != plain {
+		r.Say("the file has no secret that mqlab could recognize: ${env.NAME} stands for one, or x for each of its bytes in a binary body")
 	}
 	if r.hidden != nil {
 		r.Say("%s stands for a secret in %s; if the handler needs it, write ${env.NAME} there", secret.Mask, strings.Join(r.hidden, ", "))
 	}
-	r.Say("warning: the bodies and keys are saved as they are; read them before you commit the file")
+	if r.file.Producer != nil {
+		r.Say("the command's data has stayed in the sandbox, so the file names the command, and a test runs it again")
+	}
 	r.Say("saved %d message(s); next: mqlab test --sample %s -- COMMAND", len(r.file.Messages), source.Shell(path))
 	return nil
 }
@@ -100,8 +103,8 @@ func (f *recordFlags) advice() string {
 		return " from the command"
 	case t.topic != "" && !f.earlier:
 		return "; --earlier takes those that the topic keeps"
-	case t.route.Exchange != "" && t.route.RoutingKey == "":
-		return "; a direct exchange needs --routing-key"
+	case t.route.Exchange != "":
+		return "; mqlab copies only those that a bound queue gets"
 	}
 	return ""
 }

@@ -3,14 +3,18 @@ package testcmd
 import (
 	"cmp"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/samples"
+	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -25,12 +29,46 @@ func (f *testFlags) readSamples() (err error) {
 	if f.recorded, err = samples.Read(f.sample); err != nil {
 		return exit.Usagef("--sample: %w", err)
 	}
+	for i, s := range f.recorded.Messages {
+		f.recorded.Messages[i].Body = secret.StandIn(s.Body, os.LookupEnv)
+	}
+	if p := f.recorded.Producer; p != nil {
+		p.Folder = folderFor(p, f.sample)
+	}
 	if name := f.recorded.Broker; name != "" {
 		if _, err := products.Registry().Driver(name); err != nil {
 			return exit.Usagef("--sample: %s: %w", f.sample, err)
 		}
 	}
 	return nil
+}
+
+// folderFrom returns the working folder as a path from the folder of a new sample file, or "" if they are the same.
+func folderFrom(file string) string {
+	here, _ := os.Getwd() // without it, Rel fails too
+	dir, _ := filepath.Abs(filepath.Dir(file))
+	if path, err := filepath.Rel(dir, here); err == nil && path != "." {
+		return path
+	}
+	return ""
+}
+
+// folderFor returns the working folder of a sample file's producer, or "" for that of the test. The latter serves if the
+// file has moved away from the files of the command.
+func folderFor(p *labs.SampleProducer, file string) string {
+	exists := func(path string) bool {
+		_, err := os.Stat(path)
+		return err == nil
+	}
+	dir := p.Folder
+	if !filepath.IsAbs(dir) {
+		dir = filepath.Join(filepath.Dir(file), dir)
+	}
+	isOnlyHere := func(arg string) bool { return !filepath.IsAbs(arg) && exists(arg) && !exists(filepath.Join(dir, arg)) }
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || dir == "." || slices.ContainsFunc(p.Command, isOnlyHere) {
+		return ""
+	}
+	return dir
 }
 
 // recordedOn reports whether the samples choose a product, because --broker names none.
