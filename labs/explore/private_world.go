@@ -78,7 +78,7 @@ func (w *privateWorld) Clone(ctx context.Context, from experiment.Snapshot, late
 }
 
 func (w *privateWorld) FillCaches()                        { w.Caches.Fill() }
-func (w *privateWorld) GiveUpCaches(lastWords string) bool { return w.Caches.GiveUpArchive(lastWords) }
+func (w *privateWorld) GiveUpCaches(lastWords string) bool { return w.Caches.GiveUp(lastWords) }
 func (w *privateWorld) MovePorts(move bool)                { w.MovesPorts = move }
 func (w *privateWorld) Refusals() []history.Gap            { return refusals(w.Sandbox) }
 

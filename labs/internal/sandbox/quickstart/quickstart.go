@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/mqlab/mqlab/internal/confine"
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
 )
@@ -33,6 +34,7 @@ type Caches struct {
 	mu        sync.Mutex
 	filling   bool
 	noArchive bool
+	noFlags   bool // implies noArchive
 	ranJVM    bool
 	flagged   bool // the first start has had the JVM's quick-start flags
 	compiled  bool // Python has written bytecode that PYTHONDONTWRITEBYTECODE would have prevented
@@ -73,12 +75,22 @@ func (c *Caches) with(f func()) {
 // Fill lets the commands that start from now on fill the caches, until Keep is called.
 func (c *Caches) Fill() { c.with(func() { c.filling = true }) }
 
-// GiveUpArchive reports whether a start that has failed with some output may work without a class-data archive, and
-// does without one from then on. A JVM cannot write an archive if a script has given it one, or if it lacks the base archive.
-func (c *Caches) GiveUpArchive(output string) (again bool) {
+var (
+	// refusedByJVM matches the last words of a JVM that has not got as far as the program.
+	refusedByJVM = lazy.Regexp(`Error occurred during (initialization of VM|CDS dumping)|Could not create the Java Virtual Machine`)
+	namesJVM     = lazy.Regexp(`Picked up (JAVA_TOOL|JDK_JAVA)_OPTIONS`)
+)
+
+// GiveUp reports whether a first start that has failed with some output may work with fewer flags, and does without them
+// from then on. A JVM cannot write an archive if a script has given it an archive or an agent, or if it lacks the base
+// archive. After any other failure it gets no flags at all. So does a silent script, which may hide a JVM.
+func (c *Caches) GiveUp(output string) (again bool) {
 	c.with(func() {
-		again = c.filling && !c.noArchive && strings.Contains(output, "Error occurred during initialization of VM")
-		c.noArchive = c.noArchive || again
+		refused := refusedByJVM().MatchString(output)
+		mayBeJVM := refused || c.ranJVM || namesJVM().MatchString(output) || strings.TrimSpace(output) == ""
+		if again = c.filling && !c.noFlags && mayBeJVM; again {
+			c.noFlags, c.noArchive, c.flagged = c.noArchive || !refused, true, false
+		}
 	})
 	return again
 }

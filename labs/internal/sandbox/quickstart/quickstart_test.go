@@ -49,10 +49,11 @@ func TestTheUsersChoicesStay(t *testing.T) {
 		"a collector": {"java -XX:+UseZGC -jar app.jar", "A=1", true, true},
 		"a compiler":  {"java -XX:-TieredCompilation -jar app.jar", "A=1", false, true},
 		"an archive":  {"./start.sh", "JAVA_OPTS=-XX:SharedArchiveFile=app.jsa", true, false},
+		"an agent":    {"java -javaagent:otel.jar -jar app.jar", "A=1", true, false},
 		"both":        {"java -Xint -Xshare:off App", "A=1", false, false},
 	} {
 		env := c.Variables(strings.Fields(test.command), []string{test.variable, "JAVA_TOOL_OPTIONS=-Dlast"})
-		flags := env[1]
+		flags := strings.Join(env[2:], " ") + env[1]
 		if strings.Contains(flags, "TieredStop") != test.compiler || strings.Contains(flags, archiveName) != test.archive ||
 			!strings.HasSuffix(flags, "-Dlast") || strings.Contains(flags, "GC") {
 			t.Errorf("%s: %s", name, flags)
@@ -86,13 +87,38 @@ func TestNoStartGetsADoubtfulArchive(t *testing.T) {
 	killed, failed := open(t), open(t)
 	fill(t, killed, true)
 	failed.Fill()
-	const jvmFailure = "Error occurred during initialization of VM"
-	if failed.GiveUpArchive("connection refused") || !failed.GiveUpArchive(jvmFailure) || failed.GiveUpArchive(jvmFailure) {
-		t.Error("only the JVM's own failure must bring another start, and only once")
+	if failed.GiveUp("connection refused") || !failed.GiveUp("Error occurred during CDS dumping") {
+		t.Error("only the failure of a JVM must bring another start")
 	}
 	for _, c := range []*Caches{killed, failed, nil} {
 		if env := fmt.Sprint(c.Variables(nil, nil)); strings.Contains(env, archiveName) {
 			t.Errorf("the variables are %s", env)
 		}
+	}
+}
+
+func TestAFailedJVMGetsNoFlagsInTheEnd(t *testing.T) {
+	const refusal = "Error: Could not create the Java Virtual Machine."
+	for _, outputs := range [][]string{{refusal, refusal}, {"Picked up JAVA_TOOL_OPTIONS: -Da\nunknown error"}} {
+		c := open(t)
+		c.Fill()
+		for _, output := range outputs {
+			if env := fmt.Sprint(c.Variables(nil, nil)); !strings.Contains(env, "TieredStop") || !c.GiveUp(output) {
+				t.Errorf("%q with %s brings no further start", output, env)
+			}
+		}
+		if env := fmt.Sprint(c.Variables(nil, nil)); strings.Contains(env, "-XX") || c.GiveUp(refusal) {
+			t.Errorf("after %q, the variables are %s, or a further start follows", outputs, env)
+		}
+	}
+}
+
+// Java 8 reads only this variable, and refuses any flag in it that it does not know.
+func TestJavaToolOptionsSuitJava8(t *testing.T) {
+	c := open(t)
+	c.Fill()
+	env := c.Variables(nil, nil)
+	if flags := env[position(env, "JAVA_TOOL_OPTIONS")]; strings.Contains(flags, "Archive") || strings.Contains(flags, "-Xlog") {
+		t.Errorf("Java 8 would refuse %s", flags)
 	}
 }

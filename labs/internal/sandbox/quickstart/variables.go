@@ -11,7 +11,7 @@ import (
 
 var (
 	choosesCompiler = lazy.Regexp(`-XX:[+-]?Tiered|-XX:CompilationMode|-X(int|comp)\b`)
-	choosesArchive  = lazy.Regexp(`-XX:[+-]?(SharedArchive|ArchiveClasses|AutoCreateShared|AOT)|-Xshare:`)
+	choosesArchive  = lazy.Regexp(`-XX:[+-]?(SharedArchive|ArchiveClasses|AutoCreateShared|AOT)|-Xshare:|-(javaagent|agentlib|agentpath):`) // an agent rules an archive out
 )
 
 // Variables returns the environment with which a command starts quickly. The user's own choices stay as they are.
@@ -19,7 +19,8 @@ func (c *Caches) Variables(command, env []string) []string {
 	c.with(func() {
 		env = slices.Clone(env)
 		chosen := strings.Join(slices.Concat(command, env), " ")
-		env = prepend(env, "JAVA_TOOL_OPTIONS", strings.Join(c.javaFlags(chosen), " "))
+		env = prepend(env, "JAVA_TOOL_OPTIONS", c.compilerFlags(chosen))
+		env = prepend(env, "JDK_JAVA_OPTIONS", c.archiveFlags(chosen))
 		if ownCache := position(env, "NODE_COMPILE_CACHE") >= 0; !ownCache && (c.filling || c.cached) {
 			env = append(env, "NODE_COMPILE_CACHE="+filepath.Join(c.dir, nodeCache))
 		}
@@ -34,25 +35,30 @@ func (c *Caches) Variables(command, env []string) []string {
 	return env
 }
 
-// javaFlags come before all other flags of the JVM, so those that a script adds win too. A second choice of a garbage
+// lenient is for the versions that do not know a flag.
+const lenient = "-XX:+IgnoreUnrecognizedVMOptions "
+
+// compilerFlags come before all other flags of the JVM, so those that a script adds win too. A second choice of a garbage
 // collector would be an error, so the serial collector only becomes the default.
-func (c *Caches) javaFlags(chosen string) (flags []string) {
-	if !choosesCompiler().MatchString(chosen) {
-		flags = []string{"-XX:TieredStopAtLevel=1", "-XX:+NeverActAsServerClassMachine"}
-		c.flagged = c.flagged || c.filling
+func (c *Caches) compilerFlags(chosen string) string {
+	if c.noFlags || choosesCompiler().MatchString(chosen) {
+		return ""
 	}
-	archive := "'" + filepath.Join(c.dir, archiveName) + "'"
+	c.flagged = c.flagged || c.filling
+	return lenient + "-XX:TieredStopAtLevel=1 -XX:+NeverActAsServerClassMachine"
+}
+
+// archiveFlags go into a variable that Java 8 does not read. It would refuse them in JAVA_TOOL_OPTIONS, even if lenient.
+func (c *Caches) archiveFlags(chosen string) string {
+	archive := "'" + filepath.Join(c.dir, archiveName) + "' -Xlog:cds*=off"
 	switch {
 	case c.noArchive, choosesArchive().MatchString(chosen):
 	case c.filling:
-		flags = append(flags, "-XX:ArchiveClassesAtExit="+archive, "-Xlog:cds*=off")
+		return lenient + "-XX:ArchiveClassesAtExit=" + archive
 	case c.archived:
-		flags = append(flags, "-XX:SharedArchiveFile="+archive, "-Xlog:cds*=off")
+		return lenient + "-XX:SharedArchiveFile=" + archive
 	}
-	if flags == nil {
-		return nil
-	}
-	return append([]string{"-XX:+IgnoreUnrecognizedVMOptions"}, flags...) // not every version knows them all
+	return ""
 }
 
 // position finds a variable, or returns -1.
