@@ -41,7 +41,7 @@ func queueArguments() []argument {
 		{name: "x-queue-type", problem: word(`"unsupported queue type '%s'"`, "classic", "quorum"), refused: []string{"stream"}},
 		{name: "x-queue-master-locator", only: "classic", problem: unchecked},
 		{name: "x-quorum-initial-group-size", only: "quorum", problem: number(negative)},
-		{name: "x-queue-leader-locator", only: "quorum", problem: word("")},
+		{name: "x-queue-leader-locator", problem: word("")},
 		{name: "x-max-age", only: "stream"},
 		{name: "x-stream-max-segment-size-bytes", only: "stream"},
 		{name: "x-initial-cluster-size", only: "stream"},

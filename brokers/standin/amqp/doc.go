@@ -15,6 +15,7 @@
 //   - Confirms are sent individually, after the message is enqueued.
 //   - A wrong password is rejected immediately, not after three seconds.
 //   - x-queue-mode, x-queue-version and x-queue-master-locator have no effect.
+//   - A classic queue accepts x-queue-leader-locator, as in RabbitMQ 4. Spring AMQP sends it.
 //   - Persistence has no effect, because no state outlives the server.
 //   - A quorum queue has a single member. Its group size, leader and memory arguments
 //     have no effect.

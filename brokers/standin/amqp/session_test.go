@@ -41,6 +41,12 @@ func TestAnswerBeforeDelivery(t *testing.T) {
 	}
 }
 
+func TestClassicQueueAcceptsALeaderLocator(t *testing.T) {
+	c := connect(t, openServer(t)).open(0)
+	c.send(1, wire.Method{ID: wire.QueueDeclare, Queue: "q", Arguments: wire.Fields("x-queue-leader-locator", "client-local")})
+	c.expect(wire.QueueDeclareOk)
+}
+
 func TestNoWait(t *testing.T) {
 	c := connect(t, openServer(t)).open(0)
 	for _, m := range []wire.Method{
