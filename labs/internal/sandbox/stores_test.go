@@ -395,11 +395,26 @@ func TestACopyOfPostgresBehavesLikeItsOriginal(t *testing.T) {
 	w.expect(u.String()+": SELECT concat_ws(' ', lower('Ä'), pg_has_role('clerk', 'boss', 'MEMBER WITH ADMIN OPTION'), current_setting('array_nulls'))", "ä t off")
 }
 
+func TestACopyOfPostgresHasTheSettingsOfItsApplication(t *testing.T) {
+	owner, _ := database.ParseURL(original(t, labs.ProbePostgres))
+	// ALTER SYSTEM takes such a name only from a session that knows it.
+	shell(t, "psql -q '"+owner.String()+`' -c "SET app.region = 'us'" -c "ALTER SYSTEM SET app.region = 'eu'" -c 'SELECT pg_reload_conf()'`)
+	execute(t.Context(), t, owner.String(), "CREATE USER clerk PASSWORD 'made-up'", "CREATE FUNCTION region() RETURNS text AS $$ SELECT current_setting('app.region') $$ LANGUAGE sql")
+	clerk := *owner.URL
+	clerk.User = url.UserPassword("clerk", "made-up")
+	for _, address := range []string{clerk.String(), owner.String()} {
+		w := openWorld(t, configOf(labs.Test{Probe: address + ": SELECT 1", Copies: []string{address}}))
+		w.expect(address+": SELECT current_setting('app.region')", "eu")
+		execute(t.Context(), t, owner.String(), "DROP FUNCTION IF EXISTS region") // a superuser needs no such hint
+	}
+}
+
 func TestACopyOfMySQLBehavesLikeItsOriginal(t *testing.T) {
-	address := databasetest.MariaDBWith(t, "--default-time-zone=+08:00", "--div-precision-increment=2")
+	address := databasetest.MariaDBWith(t, "--default-time-zone=+08:00", "--div-precision-increment=2",
+		"--lower-case-table-names=1", "--innodb-rollback-on-timeout", "--event-scheduler=ON")
 	address = strings.Replace(address, "@", ":"+url.QueryEscape(databasetest.Password)+"@", 1)
 	w := openWorld(t, configOf(labs.Test{Probe: address + ": SELECT 1"}))
-	const settings = ": SELECT concat_ws(' ', @@global.time_zone, 1 / 3)"
-	w.expect(address+settings, "+08:00 0.33")
-	w.another(w.save()).expect(address+settings, "+08:00 0.33")
+	const settings = ": SELECT concat_ws(' ', @@global.time_zone, 1 / 3, @@lower_case_table_names, @@innodb_rollback_on_timeout, @@event_scheduler)"
+	w.expect(address+settings, "+08:00 0.33 1 ON ON")
+	w.another(w.save()).expect(address+settings, "+08:00 0.33 1 ON ON")
 }

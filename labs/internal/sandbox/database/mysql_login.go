@@ -165,7 +165,13 @@ func (m *mysql) converse(ctx context.Context, c *Client) error {
 	if err := m.enter(ctx, c, Account{}); err != nil {
 		return err
 	}
+	process := m.process.Load()
 	server, g, err := m.dialGreeted(ctx)
+	if err != nil { // the first login may be starting the server again; see inheritOptions
+		m.preparing.Lock()
+		server, g, err = m.dialGreeted(ctx)
+		m.preparing.Unlock()
+	}
 	if err != nil {
 		return err
 	}
@@ -183,7 +189,7 @@ func (m *mysql) converse(ctx context.Context, c *Client) error {
 	if err := m.enter(ctx, c, l.Account); err != nil {
 		return err
 	}
-	if !prepared { // only a new session has the original's settings
+	if !prepared || m.process.Load() != process { // only a new session has the original's settings
 		_ = server.Close()
 		if server, g, err = m.dialGreeted(ctx); err != nil {
 			return err

@@ -71,13 +71,29 @@ const (
 				WHEN 'b' THEN format(' LOCALE_PROVIDER builtin BUILTIN_LOCALE %L', locale) ELSE '' END,
 			format(' LC_COLLATE %L LC_CTYPE %L', datcollate, datctype), coalesce(locale, datcollate)
 		FROM pg_database d, to_jsonb(d) j, coalesce(j->>'datlocale', j->>'daticulocale') locale WHERE datname = current_database()`
-	// postgresBehaviour returns the server's own settings that decide what a statement does. They go to the database, where one
-	// that this machine lacks cannot keep the server from starting.
+	// postgresBehaviour returns the names of the settings that decide what a statement does. Only the private server can be
+	// asked, because the original may translate the categories.
 	postgresBehaviour = `
-		SELECT name, format('SELECT set_config(%L, %L, true); ALTER DATABASE %I SET %1$I FROM CURRENT', name, setting, current_database())
-		FROM pg_settings WHERE context IN ('user', 'superuser') AND source IN ('configuration file', 'command line', 'environment variable')
-			AND category ~ '^(Client Connection|Query Tuning|Lock|Version and Platform|Customized|Error)'
+		SELECT name FROM pg_settings WHERE category ~ '^(Client Connection|Query Tuning|Lock|Version and Platform|Error)'`
+	// postgresChosen returns the server's own settings, with a statement for each. They go to the database, where one that
+	// this machine lacks cannot keep the server from starting.
+	postgresChosen = `
+		SELECT name, ` + postgresTake + ` FROM pg_settings
+		WHERE context IN ('user', 'superuser') AND source IN ('configuration file', 'command line', 'environment variable')
 			AND name !~ 'read_only|librar|tablespace|^lc_messages$|^client_encoding$'`
+	postgresTake = `format('SELECT set_config(%L, %L, true); ALTER DATABASE %I SET %1$I FROM CURRENT', name, setting, current_database())`
+	// postgresCustom is postgresChosen for an application's own settings, such as app.region, which pg_settings leaves out.
+	// NAMES stands for one of the next two queries.
+	postgresCustom = `
+		SELECT name, ` + postgresTake + ` FROM (SELECT DISTINCT name FROM (NAMES) found(name)) candidates, current_setting(name, true) setting
+		WHERE name LIKE '%.%' AND setting IS NOT NULL AND name NOT IN (SELECT name FROM pg_settings)`
+	// postgresInFiles needs a superuser. Any other user finds the names that the schema reads.
+	postgresInFiles  = `SELECT name FROM pg_file_settings`
+	postgresInSchema = `
+		SELECT (regexp_matches(code, 'current_setting\s*\(\s*''([\w.]+)''', 'gi'))[1] FROM (
+			SELECT prosrc FROM pg_proc WHERE oid >= 16384 UNION ALL SELECT concat(qual, with_check) FROM pg_policies
+			UNION ALL SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef
+			UNION ALL SELECT definition FROM pg_views WHERE schemaname !~ '^(pg_|information_schema$)') sources(code)`
 	// The value of a list such as search_path has its own quotes, so only set_config takes it as it is.
 	postgresSettings = `
 		SELECT format('SELECT set_config(%L, %L, true); ALTER ROLE %s IN DATABASE %I SET %1$I FROM CURRENT',
@@ -113,7 +129,17 @@ func (p postgres) copy(ctx context.Context, from source) error {
 
 // behaveLike takes the settings of the original's server, except those that the user has chosen.
 func (p postgres) behaveLike(ctx context.Context, original, private session) error {
-	settings, err := original.rows(ctx, postgresBehaviour)
+	settings, err := original.rows(ctx, postgresChosen)
+	behaviour, unread := private.rows(ctx, postgresBehaviour)
+	if err := cmp.Or(err, unread); err != nil {
+		return fmt.Errorf("read the settings: %w", err)
+	}
+	deciding := slices.Concat(behaviour...)
+	settings = slices.DeleteFunc(settings, func(s []string) bool { return !slices.Contains(deciding, s[0]) && !strings.Contains(s[0], ".") })
+	for _, names := range []string{postgresInFiles, postgresInSchema} {
+		custom, _ := original.rows(ctx, strings.Replace(postgresCustom, "NAMES", names, 1)) // the user may lack the right
+		settings = append(settings, custom...)
+	}
 	var refused []string
 	for _, s := range settings {
 		name, statement := s[0], s[1]
@@ -125,7 +151,7 @@ func (p postgres) behaveLike(ctx context.Context, original, private session) err
 	if refused != nil && ctx.Err() == nil {
 		p.Owner.Filled(p.Kind, "this machine cannot take the original's "+strings.Join(refused, ", "))
 	}
-	return err
+	return ctx.Err()
 }
 
 // createLike creates the users and an empty database.
