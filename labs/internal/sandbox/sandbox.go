@@ -95,6 +95,9 @@ func Open(ctx context.Context, c Config) (*Sandbox, error) {
 				return err
 			}
 			s.Say("files", describeFiles(s.files.NoOverlay))
+			if names := s.files.ReadOnly; names != nil {
+				s.Say("files", "read-only, because a copy may have only 1 GB: "+strings.Join(names, ", "))
+			}
 		}
 		if err := cmp.Or(s.network.Logins.Check(s.ctx), s.renewBroker(ctx, nil)); err != nil {
 			return err
