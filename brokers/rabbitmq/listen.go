@@ -1,6 +1,7 @@
 package rabbitmq
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,19 +18,16 @@ import (
 // bindings that another queue has too. Any further binding would keep messages from an alternate exchange, and would
 // hide from a publisher that its message reaches no queue.
 func (Driver) Listen(ctx context.Context, at brokers.Address, l brokers.Listening) error {
-	t, err := readTopology(ctx, at)
-	if err != nil {
-		return fmt.Errorf("look whether a copy would change the routing: %w", err)
-	}
-	bindings, err := t.copiable(l)
-	if err != nil {
-		return fmt.Errorf(`%w; record the producer's command instead, or give --sample the JSON of "Get messages"`, err)
-	}
 	wanted := keyPattern(l.Route.RoutingKey)
-	return administer(ctx, at, "listen with a temporary queue", func(ch *amqp.Channel) error {
+	var refusal error // administer would take it for a lost connection
+	err := administer(ctx, at, "listen with a temporary queue", func(ch *amqp.Channel) error {
 		q, err := ch.QueueDeclare("", false, true, true, false, nil)
 		if err != nil {
 			return err
+		}
+		var bindings []binding
+		if bindings, refusal = bindingsFor(ctx, at, l, q.Name); refusal != nil {
+			return nil
 		}
 		for _, b := range bindings {
 			arguments, _ := ofJSON(b.Arguments).(amqp.Table) // some versions write an empty object as a list
@@ -49,6 +47,22 @@ func (Driver) Listen(ctx context.Context, at brokers.Address, l brokers.Listenin
 		}
 		return brokers.ErrConnectionLost
 	})
+	return cmp.Or(err, refusal)
+}
+
+// bindingsFor asks the management API for the bindings to copy. own is a new queue, which only the right broker lists.
+func bindingsFor(ctx context.Context, at brokers.Address, l brokers.Listening, own string) (bindings []binding, err error) {
+	t, err := readTopology(ctx, at)
+	if err == nil && !slices.ContainsFunc(t.queues, func(q queue) bool { return q.Name == own }) {
+		err = errors.New("the management API belongs to another broker; add ?management=http://HOST:PORT to the URL")
+	}
+	if err == nil {
+		bindings, err = t.copiable(l)
+	}
+	if err != nil {
+		return nil, fmt.Errorf(`%w; you can also record the producer's command, or give --sample the JSON of "Get messages"`, err)
+	}
+	return bindings, nil
 }
 
 // keyPattern returns the expression for a binding key of a topic exchange. It matches a dot and a routing key.
