@@ -28,9 +28,9 @@ const (
 
 // File is the content of a sample file.
 type File struct {
-	Broker   string           `json:"broker"`   // the product; may be empty
-	Producer *labs.SampleProducer   `json:"producer"` // may be nil
-	Messages []message.Sample `json:"messages"`
+	Broker   string               `json:"broker"`   // the product; may be empty
+	Producer *labs.SampleProducer `json:"producer"` // may be nil
+	Messages []message.Sample     `json:"messages"`
 }
 
 // Read reads a file of mqlab record, of kcat -J, or of RabbitMQ's "Get messages".
