@@ -17,7 +17,7 @@ import (
 func testOn(at brokers.Address, m *clitest.CLI, lab string, flags ...string) []string {
 	args := append([]string{
 		"test", "--broker", at.Secret(), "--only", "before the ack", "--fail-fast", "--no-lines", "--wait", "5s",
-		"--env", "MQLAB_BROKER_URL=${broker.url}", "--message",
+		"--env", "MQLAB_BROKER_URL=" + at.Scheme() + "://${broker.host}:${broker.port}", "--message",
 		`{"messageId":"m-{n}","aggregateId":"order-{n}","payload":{"orderId":"order-{n}","customerId":"c","amount":1,"currency":"CNY"}}`,
 	}, flags...)
 	return append(args, "--", m.Path, "role", "consumer", "--lab", lab)
@@ -79,7 +79,7 @@ func TestATestLeavesASharedKafkaAlone(t *testing.T) {
 	at := m.Up("kafka")
 	test := func(want string, flags ...string) {
 		t.Helper()
-		flags = append(flags, "--topic", "orders.crash", "--group", "billing")
+		flags = append(flags, "--topic", "orders.crash", "--group", "orders.crash-group")
 		if out, notes := m.Must(1, testOn(at, m, "kafka/no-dedupe-crash", flags...)...); !strings.Contains(notes, want) {
 			t.Errorf("the notes lack %q:\n%s%s", want, notes, out)
 		}
