@@ -81,7 +81,7 @@ func (l *learner) sketch() *labs.Lab {
 
 // findSource starts the program until it has subscribed.
 func (l *learner) findSource(ctx context.Context) error {
-	if err := l.test.checkEarly(); err != nil {
+	if err := cmp.Or(l.test.checkEarly(), checkVariables(l.sketch())); err != nil {
 		return err
 	}
 	l.Status("looking for the program's queue or topic")

@@ -4,6 +4,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/internal/dotenv"
@@ -27,6 +28,14 @@ func filterOf(l *labs.Lab, more ...string) *secret.Filter {
 		}
 	}
 	return secret.New(texts, l)
+}
+
+// checkVariables refuses a test that refers to a variable which is not set, before any server starts.
+func checkVariables(l *labs.Lab) error {
+	if _, err := l.Expanded(os.LookupEnv); err != nil {
+		return exit.Usagef("%w", filterOf(l).HideError(err))
+	}
+	return nil
 }
 
 // noteVariables tells the user if the saved labs need a variable that is not set.
