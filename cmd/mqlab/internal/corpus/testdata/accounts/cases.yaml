@@ -53,7 +53,7 @@ cases:
     run: webhooks
   refund-overtakes-beside-a-report:
     why: A refund that overtakes its payment is dropped. A periodic upsert of an older row keeps time from skipping.
-    truth: {verdict: SAFE, conditions: [order, poison, broker]}
+    truth: {verdict: NOT SAFE, hazard: order, cause: out-of-order, line: 'refund_overtakes.py:16'}
     run: |
       start_postgres
       mqlab test --broker "rabbitmq=$BROKER"
