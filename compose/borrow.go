@@ -18,18 +18,12 @@ import (
 // A test never shares a broker with real messages. Of a broker at a URL, it borrows a private part, or else the whole
 // broker if that is empty and disposable.
 
-// TestNeeds describes the test that asks for a broker.
-type TestNeeds struct {
-	InContainer bool // all faults share one broker, so auto may start a real one
-	Disposable  bool // a broker at a URL exists only for the test
-}
-
 // loanTimeout limits the wait for a borrowed broker, and for its clean-up. Kafka aborts an open transaction after a minute.
 const loanTimeout = 3 * time.Minute
 
 // OpenForTest returns an empty broker that no other program uses. If the broker at a URL cannot be borrowed, that URL
-// only chooses the product, and a note says why.
-func (o *Opener) OpenForTest(ctx context.Context, product string, choices []Choice, needs TestNeeds) (brokers.Control, error) {
+// only chooses the product, and a note says why. disposable is set if that broker exists only for the test.
+func (o *Opener) OpenForTest(ctx context.Context, product string, choices []Choice, disposable bool) (brokers.Control, error) {
 	if url := choose(product, choices); strings.Contains(url, "://") {
 		d, err := o.Registry.Driver(product)
 		if err != nil {
@@ -39,17 +33,15 @@ func (o *Opener) OpenForTest(ctx context.Context, product string, choices []Choi
 		if err != nil {
 			return nil, err
 		}
-		control, err := o.borrow(ctx, d, theirs.Origin(), needs.Disposable)
+		control, err := o.borrow(ctx, d, theirs.Origin(), disposable)
 		if !errors.As(err, new(sharedError)) {
 			return control, err
 		}
 		o.Say(fmt.Sprintf("the test leaves the %s at %s alone, and gets a broker of its own: %v", product, theirs.Origin().Address, err))
 		choices = nil
 	}
-	if !needs.InContainer { // each experiment needs an empty broker, and a real one is slower to provide and cannot skip time
-		choices = PreferSimulated(o.Registry, choices)
-	}
-	return o.OpenOwn(ctx, product, withoutURLs(choices))
+	// Each experiment needs an empty broker, and a real one is slower to provide and cannot skip time.
+	return o.OpenOwn(ctx, product, withoutURLs(PreferSimulated(o.Registry, choices)))
 }
 
 // OpenAnother returns a further broker like one from OpenForTest.

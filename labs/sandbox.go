@@ -15,18 +15,8 @@ func (t *Test) RegistryCopy() string {
 	return ""
 }
 
-// container refuses the options that a test in containers cannot offer.
-func (c *checker) container(t *Test) {
-	if !t.InContainer() {
-		return
-	}
-	c.refuse(c.sc.Sampled(), "$.test.samples", "samples cannot be combined with compose or image, because each fault needs a fresh copy of the stores")
-	c.refuse(len(t.Reach) > 0, "$.test.reach",
-		"reach cannot be combined with compose or image, whose network has no way out; use a mock, or add the server to the compose file")
-	c.refuse(len(t.Copies) > 0, "$.test.copies", "copy cannot be combined with compose or image, where the project's own containers serve")
-}
-
 func (c *checker) copies(t *Test) {
+	c.refuse(t.InContainer() && len(t.Copies) > 0, "$.test.copies", "copy cannot be combined with compose or image, where the project's own databases are copied")
 	for i, text := range t.Copies {
 		p, err := ParseProbe(text + ": query")
 		isDatabase := err == nil && p.Kind.PasswordVariable() != ""

@@ -56,6 +56,8 @@ type Test struct {
 	// InPlace leaves the sandbox out. No flag and no key sets it: it lets the engine's own tests check the judge of
 	// containers without a container.
 	InPlace bool `json:"-"`
+	// Neighbours names the other containers that count as servers of Reach. The mqlab in the container sets it.
+	Neighbours []string `json:"-"`
 }
 
 // Probes returns all probes of the test. The probes for events come last.
@@ -91,6 +93,9 @@ func (t *Test) Names(file string) bool {
 		return matches && word != "*" || word == path.Base(path.Dir(file)) && strings.HasPrefix(word, "log")
 	}) || slices.ContainsFunc(t.Probes(), func(probe string) bool { return commandCovers(probe, file) })
 }
+
+// Reaches reports whether the program can use a server that no run can restore.
+func (t *Test) Reaches() bool { return len(t.Reach)+len(t.Neighbours) > 0 }
 
 // InContainer reports whether the program runs in a container.
 func (t *Test) InContainer() bool { return t.Compose+t.Image != "" }
@@ -223,7 +228,6 @@ func (c *checker) test(t *Test) {
 	c.servers(t)
 	c.jobs(t)
 	c.copies(t)
-	c.container(t)
 	c.mocks(t)
 	c.refuse(c.sc.Count != 0, "$.count", "count cannot be combined with test: set `messages` in each fault")
 	c.refuse(c.lab.Expected != source.File{},

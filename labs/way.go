@@ -7,22 +7,17 @@ type Way int
 const (
 	// InPlace runs all faults on stores that mqlab does not protect; see Test.InPlace.
 	InPlace Way = iota
-	// InContainers runs all faults in one sandbox that consists of the project's containers, which have no snapshots.
-	InContainers
 	// InExperiments restores a snapshot of the sandbox for each fault, and compares the fault with a reference.
 	InExperiments
 )
 
 // Way returns the way of the scenario's test. A scenario without a test runs in place.
 func (sc *Scenario) Way() Way {
-	switch {
-	case sc.Test == nil, sc.Test.InPlace:
+	if sc.Test == nil || sc.Test.InPlace {
 		return InPlace
-	case sc.Test.InContainer():
-		return InContainers
 	}
 	return InExperiments
 }
 
 // NeedsNewNumbers reports whether each run must send other numbers, because a server of --reach keeps those of earlier runs.
-func (sc *Scenario) NeedsNewNumbers() bool { return len(sc.Test.Reach) > 0 && sc.Supply() == 0 }
+func (sc *Scenario) NeedsNewNumbers() bool { return sc.Test.Reaches() && sc.Supply() == 0 }

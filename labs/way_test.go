@@ -11,8 +11,8 @@ func TestWay(t *testing.T) {
 		want          Way
 	}{
 		"a lab with steps":  {want: InPlace},
-		"an image":          {message: numbered, test: &Test{Probe: state, Image: "shop"}, want: InContainers},
-		"a service":         {message: numbered, test: &Test{Probe: state, Compose: "shop"}, want: InContainers},
+		"an image":          {message: numbered, test: &Test{Probe: state, Image: "shop"}, want: InExperiments},
+		"a service":         {message: numbered, test: &Test{Probe: state, Compose: "shop"}, want: InExperiments},
 		"a command":         {message: numbered, test: &Test{Probe: state}, want: InExperiments},
 		"reach and a probe": {message: numbered, test: &Test{Probe: "file: done", Reach: reach}, want: InExperiments},
 		"jobs on a server":  {send: "add {n}", test: &Test{Probe: state, Servers: []string{"redis"}}, want: InExperiments},

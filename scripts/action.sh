@@ -19,6 +19,14 @@ install_rabbitmq() {
   "${sudo[@]}" apt-get install -qq --no-install-recommends rabbitmq-server
 }
 
+# Ubuntu's AppArmor denies a user the sandbox's overlay. A hosted runner ends with its job, so nothing stays changed.
+allow_overlay() {
+  local setting=kernel.apparmor_restrict_unprivileged_userns
+  if [ "${RUNNER_ENVIRONMENT:-}" = github-hosted ] && [ "$(sysctl -n $setting 2>/dev/null)" = 1 ]; then
+    sudo -n sysctl -qw $setting=0 || echo "without an overlay, the program can write only in its working folder" >&2
+  fi
+}
+
 case $1 in
 key)
   echo "key=mqlab-$(uname -m)-$(fingerprint)-$(IFS=- && echo "${brokers[*]}")" >>"$GITHUB_OUTPUT"
@@ -29,6 +37,7 @@ install)
   [ -x "$bin/mqlab" ] || GOTOOLCHAIN=auto GOFLAGS='' GOWORK=off CGO_ENABLED=0 \
     go build -C "$source" -buildvcs=false -o "$bin/mqlab" ./cmd/mqlab
   echo "$bin" >>"$GITHUB_PATH"
+  allow_overlay
   if [[ " ${brokers[*]} " == *" rabbitmq "* ]]; then install_rabbitmq; fi
   if [ ${#brokers[@]} != 0 ]; then "$bin/mqlab" broker install "${brokers[@]}"; fi
   ;;

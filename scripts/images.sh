@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds local images of the brokers, the reaper and mqlab on a machine that has a container
+# Builds local images of the brokers, the reaper, mqlab and a test project on a machine that has a container
 # engine but no registry access. The images consist of installed Debian packages and the jars
 # from `mqlab broker install`. Prints the export lines that make mqlab use the images. An
 # up-to-date broker image is reused. To build a subset: images.sh kafka ryuk
@@ -15,7 +15,7 @@ finish() {
   rm -rf "$work"
 }
 trap finish EXIT
-[ $# -gt 0 ] || set -- rabbitmq kafka rocketmq pulsar ryuk mqlab
+[ $# -gt 0 ] || set -- rabbitmq kafka rocketmq pulsar ryuk mqlab python postgres
 
 # files PACKAGE... lists the files of the packages and their dependencies, except
 # documentation.
@@ -82,7 +82,7 @@ program() {
 
 for image; do
   # An image depends only on the installed packages, the product's files and this script.
-  made=$({ dpkg-query -W && cat scripts/images.sh "compose/$image"/* 2>/dev/null || true; } | sha256sum | cut -c1-16)
+  made=$({ echo "$image" && dpkg-query -W && cat scripts/images.sh "compose/$image"/* 2>/dev/null || true; } | sha256sum | cut -c1-16)
   found=$(docker images --filter "label=mqlab.made=$made" --format '{{.Repository}}:{{.Tag}}' | head -1)
   if [ -n "$found" ]; then echo "export MQLAB_IMAGE_${image^^}=$found" && continue; fi
   case $image in
@@ -100,6 +100,17 @@ for image; do
   kafka) jars kafka /opt/kafka/libs ;;
   rocketmq) jars rocketmq /home/rocketmq/rocketmq-5.5.0/lib ;;
   pulsar) jars pulsar /pulsar/lib ;;
+  python)
+    files python3-pika python3-psycopg2 >"$work/list"
+    version=3 config=(--change 'ENV PATH=/usr/bin' --change "LABEL mqlab.made=$made")
+    pack mqlab-local/python:$version "$work/list"
+    ;;
+  postgres)
+    version=$(ls /usr/lib/postgresql | sort -V | tail -1)
+    files "postgresql-$version" | grep -vE 'LLVM|libz3|/bitcode/|llvmjit' >"$work/list" # the compiler of queries is half the size
+    config=(--change "ENV PATH=/usr/lib/postgresql/$version/bin:/usr/bin" --change "LABEL mqlab.made=$made")
+    pack "mqlab-local/postgres:$version" "$work/list"
+    ;;
   ryuk) version=1 && program ryuk ./compose/reaper mqlab-local/ryuk:$version ;;
   mqlab) program mqlab ./cmd/mqlab mqlab-local/mqlab:latest && continue ;;
   *) echo "no image is named $image" >&2 && exit 2 ;;

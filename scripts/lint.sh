@@ -23,15 +23,15 @@ if [ $# -gt 0 ]; then
 fi
 golangci ./... ./cmd/mqlab/internal/corpus/testdata/stock
 (
-  stacks=$PWD/internal/stacks examples=$PWD/docs/examples/shop
+  stacks=$PWD/internal/stacks examples=("$PWD/docs/examples/shop" "$PWD/compose/container/testdata/shop")
   cd cmd/mqlab/internal/corpus/testdata
   python=$(./setup.sh python)/python
-  "$python/bin/ruff" format --no-cache --quiet --diff --config pyproject.toml . "$stacks" "$examples"
-  "$python/bin/ruff" check --no-cache --config pyproject.toml . "$stacks" "$examples"
+  "$python/bin/ruff" format --no-cache --quiet --diff --config pyproject.toml . "$stacks" "${examples[@]}"
+  "$python/bin/ruff" check --no-cache --config pyproject.toml . "$stacks" "${examples[@]}"
   "$python/bin/mypy" --cache-dir "$python/mypy" .
   "$python/bin/mypy" --cache-dir "$python/mypy" "$stacks"
   # pika types every delivery as optional, although it yields None only after a timeout.
-  "$python/bin/mypy" --cache-dir "$python/mypy-examples" --no-strict-optional "$examples"
+  "$python/bin/mypy" --cache-dir "$python/mypy-examples" --no-strict-optional "${examples[@]}"
 )
 actionlint() { tool github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 "$@"; }
 actionlint .github/workflows/*.yml

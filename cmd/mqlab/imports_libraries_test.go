@@ -68,7 +68,8 @@ func libraries() map[string][]string {
 		"mqlab/cmd/mqlab/internal/corpus":   {yaml, compress},
 
 		"mqlab/internal/decrypt":               {"golang.org/x/crypto/chacha20poly1305"},
-		"mqlab/labs/internal/sandbox/database": {pgx, redis, "go.mongodb.org/mongo-driver"},
+		"mqlab/labs/internal/sandbox/database": {pgx, redis, "go.mongodb.org/mongo-driver", "github.com/moby/sys/user"},
+		"mqlab/internal/project":               {"github.com/moby/sys/capability"},
 		"mqlab/labs/internal/sandbox/files":    {"golang.org/x/sys"},
 		"mqlab/labs/internal/sandbox/folder":   {"golang.org/x/sys"},
 		"mqlab/labs/internal/sandbox/network":  {"golang.org/x/sys"},
@@ -80,7 +81,7 @@ func libraries() map[string][]string {
 		"mqlab/cmd/mqlab/internal/testcmd": {"github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/google/shlex"},
 		"mqlab/compose/container": {
 			yaml, "github.com/testcontainers/testcontainers-go", "github.com/moby/moby", "github.com/containerd/errdefs",
-			"github.com/distribution/reference", "github.com/magiconair/properties",
+			"github.com/distribution/reference", "github.com/magiconair/properties", "github.com/google/shlex",
 			// Not the loader of compose-go, which slows the start of every mqlab process.
 			"github.com/compose-spec/compose-go/v2/format", "github.com/compose-spec/compose-go/v2/template",
 			"github.com/compose-spec/compose-go/v2/types",

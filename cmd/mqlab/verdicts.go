@@ -22,7 +22,7 @@ func checkContainers(ctx context.Context, o *compose.Opener) (c containers) {
 		c.missing = container.CheckCompose(ctx)
 	}
 	if c.missing == nil {
-		_, c.missing = linux.Executable(o.Program[0], c.architecture)
+		_, c.missing = linux.Files(o.Program[0], c.architecture)
 	}
 	return c
 }
@@ -32,7 +32,7 @@ func verdictTable(untraced error, c containers) string {
 	const all = "SAFE, NOT SAFE or INCONCLUSIVE"
 	command, service := all, fmt.Sprintf("%s; never SAFE for an image that is not linux/%s", all, c.architecture)
 	if untraced != nil {
-		command = fmt.Sprintf("NOT SAFE or INCONCLUSIVE, never SAFE: %v", untraced)
+		command = fmt.Sprintf("none: %v", untraced)
 	}
 	if c.missing != nil {
 		service = fmt.Sprintf("none: %v", c.missing)

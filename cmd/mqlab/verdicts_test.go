@@ -11,7 +11,7 @@ func TestWordsOnAMac(t *testing.T) {
 	why := errors.New("tracing needs Linux")
 	for text, wants := range map[string][]string{
 		verdictTable(why, containers{architecture: "arm64"}): {
-			"COMMAND\tNOT SAFE or INCONCLUSIVE, never SAFE: tracing needs Linux\n", "--image\tSAFE, ", "linux/arm64",
+			"COMMAND\tnone: tracing needs Linux\n", "--image\tSAFE, ", "linux/arm64",
 		},
 		verdictTable(nil, containers{missing: errors.New("no engine")}): {"COMMAND\tSAFE, ", "--image\tnone: no engine\n"},
 	} {

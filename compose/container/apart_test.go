@@ -43,7 +43,7 @@ func TestEmulation(t *testing.T) {
 	} {
 		t.Setenv("DOCKER_DEFAULT_PLATFORM", c.variable)
 		p := project{object{"services": object{"worker": object{"platform": c.platform}}}, "worker"}
-		if got := p.emulation("arm64", c.image); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+		if got := p.emulation(p.tested, "arm64", c.image); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%+v: %q", c, got)
 		}
 	}

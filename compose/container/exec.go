@@ -13,6 +13,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/mqlab/mqlab/brokers"
+	known "github.com/mqlab/mqlab/internal/project"
 )
 
 // execPoll is how often a stream asks whether its process still runs. The proxies of some engines
@@ -34,7 +35,7 @@ func (s *Stream) Close() error {
 	return nil
 }
 
-// Exec runs a wrapper in the tested container, with the service's user, variables and working
+// Exec runs a wrapper in the tested container, as root, in the service's working
 // folder. The wrapper gets the service's command line. The caller must close the stream before it
 // reads stderr.
 func (s *Stack) Exec(ctx context.Context, stderr io.Writer, wrapper ...string) (*Stream, error) {
@@ -47,7 +48,7 @@ func (s *Stack) Exec(ctx context.Context, stderr io.Writer, wrapper ...string) (
 			return err
 		}
 		process, err = cli.ExecCreate(ctx, s.name, client.ExecCreateOptions{
-			Cmd: slices.Concat(wrapper, command), AttachStdin: true, AttachStdout: true, AttachStderr: true})
+			User: "0:0", Cmd: slices.Concat(wrapper, command), AttachStdin: true, AttachStdout: true, AttachStderr: true})
 		if err == nil {
 			attached, err = cli.ExecAttach(ctx, process.ID, client.ExecAttachOptions{})
 		}
@@ -98,7 +99,7 @@ func (s *Stack) command(ctx context.Context) ([]string, error) {
 		return nil, fmt.Errorf("inspect the service's container: %w", err)
 	}
 	line := slices.Concat(c.Container.Config.Entrypoint, c.Container.Config.Cmd)
-	return withoutS6(line[min(s.wrapped, len(line)):], s.say, func(path string) bool {
+	return withoutS6(line[min(len(known.Waiter()), len(line)):], s.say, func(path string) bool {
 		_, err := s.engine.cli.ContainerStatPath(ctx, s.name, client.ContainerStatPathOptions{Path: path})
 		return err == nil
 	})

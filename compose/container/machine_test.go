@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
-	"github.com/mqlab/mqlab/compose/container"
+	"github.com/mqlab/mqlab/internal/project"
 )
 
 func must(t *testing.T, errs ...error) {
@@ -81,7 +81,7 @@ func TestRealEngineServiceInVirtualMachine(t *testing.T) {
 	}
 	clitest.WriteFile(t, m.Dir+"/docker-compose.yml", serviceFile)
 	wrong, right := m.With(t, "LAB=ack-first-crash", "VOLUME=v"), m.With(t, "LAB=consumer-crash", "VOLUME=v")
-	for m, want := range map[*clitest.CLI]string{wrong: "\nNOT SAFE: ", right: "\nPASSED: "} {
+	for m, want := range map[*clitest.CLI]string{wrong: "\nNOT SAFE: ", right: "\nSAFE: "} {
 		if out, stderr, _ := m.Run(serviceTest("--compose", "worker", "--fail-fast")...); !strings.Contains(out, want) {
 			t.Errorf("want %q:\n%s%s", want, out, stderr)
 		}
@@ -160,7 +160,7 @@ tar -c layer.tar config.json manifest.json | docker load`)
 	}
 	defer docker(t, "rmi", image)
 	out, _ = m.Must(clitest.ExitInconclusive, serviceTest("--image", image, "--only", "before the ack",
-		"--", container.Program, "role", "consumer", "--lab", "rabbitmq/consumer-crash")...)
+		"--", project.Program, "role", "consumer", "--lab", "rabbitmq/consumer-crash")...)
 	if !strings.Contains(out, "\nINCONCLUSIVE: ") || !strings.Contains(out, "is for linux/riscv64 and runs emulated") {
 		t.Error(out)
 	}
@@ -213,7 +213,7 @@ const sandboxFile = `services:
       - -c
       - >-
         echo peer >>/data/older &&
-        exec erl -noshell -eval 'gen_tcp:listen(7002, []), timer:sleep(infinity).'
+        exec erl -noshell -eval 'gen_tcp:listen(7002, [{backlog, 1000}]), timer:sleep(infinity).'
   agent:
     image: ${MQLAB_IMAGE_RABBITMQ}
     privileged: true

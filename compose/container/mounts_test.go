@@ -83,7 +83,8 @@ func start(t *testing.T, dir, file, running string) (services object, refusal er
 		t.Fatal(err)
 	}
 	provider := &Provider{found: engineWith(t, dir, running)}
-	_, refusal = provider.Up(t.Context(), &compose.Opener{State: t.TempDir()}, Service{Name: "worker", Product: "broker"})
+	_, refusal = provider.Up(t.Context(), &compose.Opener{State: t.TempDir()}, Service{Name: "worker", Products: []string{"broker"},
+		Executable: func(string) (map[string][]byte, error) { return nil, nil }})
 	started, err := os.ReadFile("started.json")
 	if err != nil {
 		return nil, refusal

@@ -7,23 +7,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path"
 	"strings"
 
 	box "github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
+
+	known "github.com/mqlab/mqlab/internal/project"
 )
 
-// Program is the path of Service.Executable in the service's container. A volume holds the
-// executable, because an engine in a virtual machine may not see this machine's files.
-const Program = programFolder + "/mqlab"
-
-const (
-	programFolder = "/.mqlab"
-	programVolume = "mqlab-program" // the key in the compose file
-)
+// HostFiles is the folder below which the tested container has Service.Files.
+const HostFiles = known.Folder + "/host"
 
 // Architecture returns the engine's processor, as Go names it. The engine may be on another machine.
 func (p *Provider) Architecture(ctx context.Context) (string, error) {
@@ -40,24 +35,13 @@ func (p *Provider) Architecture(ctx context.Context) (string, error) {
 	return v.Arch, nil
 }
 
-// program returns the engine's architecture and the service's executable, if the service has any.
-func (p *Provider) program(ctx context.Context, s Service) (architecture string, executable []byte, err error) {
-	if s.Executable == nil {
-		return "", nil, nil
-	}
-	if architecture, err = p.Architecture(ctx); err == nil {
-		executable, err = s.Executable(architecture)
-	}
-	return architecture, executable, err
-}
-
 // Emulated explains why the tested service runs in an emulator, or returns "".
 func (s *Stack) Emulated() string { return s.emulated }
 
-// emulation is Emulated for the architectures of the engine and of the service's image. An image may
+// emulation is Emulated for the architectures of the engine and of a service's image. An image may
 // exist for several architectures, so the requested platform counts too.
-func (p project) emulation(engine, image string) string {
-	platform, _ := p.service()["platform"].(string)
+func (p project) emulation(service, engine, image string) string {
+	platform, _ := child(p.services(), service)["platform"].(string)
 	_, requested, _ := strings.Cut(cmp.Or(platform, os.Getenv("DOCKER_DEFAULT_PLATFORM")), "/")
 	requested, _, _ = strings.Cut(requested, "/")
 	requested = strings.NewReplacer("x86_64", "amd64", "aarch64", "arm64").Replace(requested)
@@ -70,24 +54,26 @@ func (p project) emulation(engine, image string) string {
 	return ""
 }
 
-// mountProgram gives a service the volume with the executable.
-func (p project) mountProgram(service object, volume string) {
-	child(p.file, "volumes")[programVolume] = object{"external": true, "name": volume}
-	service["volumes"] = append(items(service["volumes"]),
-		object{"type": "volume", "source": programVolume, "target": programFolder, "read_only": true})
-}
-
-// copyProgram creates the stack's volume with an executable.
-func (s *Stack) copyProgram(ctx context.Context, executable []byte, labels map[string]string) error {
+// copyProgram creates the stack's volume with mqlab, and with some files of this machine.
+func (s *Stack) copyProgram(ctx context.Context, executable map[string][]byte, files []string, labels map[string]string) (err error) {
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
-	err := w.WriteHeader(&tar.Header{Name: path.Base(Program), Mode: 0o755, Size: int64(len(executable))})
-	_, failed := io.Copy(w, bytes.NewReader(executable))
-	if err := errors.Join(err, failed, w.Close()); err != nil {
-		return fmt.Errorf("pack mqlab: %w", err)
+	for name, content := range executable {
+		err = cmp.Or(err, w.WriteHeader(&tar.Header{Name: name, Mode: 0o755, Size: int64(len(content))}))
+		_, unwritten := w.Write(content)
+		err = cmp.Or(err, unwritten)
 	}
-	content := client.CopyToContainerOptions{DestinationPath: programFolder, Content: &archive}
-	if err := s.fillVolume(ctx, s.name, programFolder, content, labels); err != nil {
+	for _, file := range files {
+		err = cmp.Or(err, checkCopy(realPath(file)))
+		if err == nil {
+			err = addFolder(w, realPath(file), path.Base(HostFiles)+file)
+		}
+	}
+	if err := cmp.Or(err, w.Close()); err != nil {
+		return fmt.Errorf("pack mqlab and the files of the mocks: %w", err)
+	}
+	content := client.CopyToContainerOptions{DestinationPath: known.Folder, Content: &archive}
+	if err := s.fillVolume(ctx, s.name, known.Folder, content, labels); err != nil {
 		return fmt.Errorf("copy mqlab into a volume: %w", err)
 	}
 	return nil
@@ -103,7 +89,7 @@ func (s *Stack) fillVolume(ctx context.Context, volume, folder string, content c
 		}
 		_, err := cli.ContainerCreate(ctx, client.ContainerCreateOptions{
 			Name:       carrier,
-			Config:     &box.Config{Image: s.imageID, Entrypoint: []string{Program}, Labels: labels},
+			Config:     &box.Config{Image: s.imageID, Entrypoint: []string{known.Program}, Labels: labels},
 			HostConfig: &box.HostConfig{Binds: []string{volume + ":" + folder}, NetworkMode: "none"},
 		})
 		return err

@@ -7,6 +7,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	known "github.com/mqlab/mqlab/internal/project"
 )
 
 // object is a mapping in the output of `docker compose config`. mqlab changes a few keys and
@@ -95,7 +97,7 @@ func needs(service object) []string {
 
 // dropBroker removes the tested service's dependency on its own broker, which mqlab's broker
 // replaces. That broker still starts if another dependency needs it.
-func (p project) dropBroker(product string) {
+func (p project) dropBroker(product string) (dropped bool) {
 	isBroker := func(name string) bool {
 		o, _ := p.services()[name].(object)
 		image, _ := o["image"].(string)
@@ -104,6 +106,7 @@ func (p project) dropBroker(product string) {
 		return name == product || unchanged && strings.HasSuffix(repository, product)
 	}
 	tested := p.service()
+	dropped = slices.ContainsFunc(needs(tested), isBroker)
 	maps.DeleteFunc(child(tested, "depends_on"), func(name string, _ any) bool { return isBroker(name) })
 	if links := items(tested["links"]); links != nil {
 		tested["links"] = slices.DeleteFunc(links, func(link any) bool {
@@ -111,6 +114,7 @@ func (p project) dropBroker(product string) {
 			return isBroker(name)
 		})
 	}
+	return dropped
 }
 
 // isolate keeps the project apart from a running copy: containers, networks and volumes are new, even
@@ -179,12 +183,12 @@ func keepAsAlias(service object) {
 	}
 }
 
-// wrap puts a wrapper before the tested service's command line. entrypoint and command are the
-// defaults of the image.
-func (p project) wrap(s Service, entrypoint, command []string) {
+// wrap puts the waiter before the tested service's command line. own replaces the service's command, and may be
+// empty. entrypoint and command are the defaults of the image.
+func (p project) wrap(own, entrypoint, command []string) {
 	o := p.service()
-	if len(s.Command) > 0 {
-		o["command"] = literals(s.Command)
+	if len(own) > 0 {
+		o["command"] = literals(own)
 	}
 	if o["entrypoint"] == nil {
 		o["entrypoint"] = literals(entrypoint)
@@ -193,15 +197,9 @@ func (p project) wrap(s Service, entrypoint, command []string) {
 		}
 	}
 	if line, ok := o["entrypoint"].(string); ok {
-		o["entrypoint"] = strings.Join(s.Wrapper, " ") + " " + line
+		o["entrypoint"] = strings.Join(known.Waiter(), " ") + " " + line
 	} else {
-		o["entrypoint"] = append(literals(s.Wrapper), items(o["entrypoint"])...)
-	}
-	for target, source := range s.Mounts {
-		o["volumes"] = append(items(o["volumes"]), object{"type": "bind", "source": literal(source), "target": target, "read_only": true})
-	}
-	if added := items(o["cap_add"]); !slices.Contains(added, "SYS_PTRACE") { // for an entrypoint that changes its user
-		o["cap_add"] = append(added, "SYS_PTRACE")
+		o["entrypoint"] = append(literals(known.Waiter()), items(o["entrypoint"])...)
 	}
 	if password, ok := os.LookupEnv("PGPASSWORD"); ok && child(o, "environment")["PGPASSWORD"] == nil { // for the probe
 		child(o, "environment")["PGPASSWORD"] = literal(password)

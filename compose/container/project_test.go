@@ -18,7 +18,7 @@ func TestCopyLeadsToNothingOfTheUser(t *testing.T) {
 		"volumes":  object{"data": object{"driver_opts": object{"device": "/theirs"}}},
 	}}
 	p.isolate(nil, "copy")
-	p.wrap(Service{}, nil, nil)
+	p.wrap(nil, nil, nil)
 	if text := fmt.Sprint(p.file); strings.Contains(text, "theirs") || strings.Contains(text, "external") {
 		t.Error(text)
 	}

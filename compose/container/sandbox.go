@@ -176,7 +176,12 @@ func (s *Stack) fillCopies(ctx context.Context, labels map[string]string) error 
 // packFolder writes an archive of a folder under the name of copyFolder, with its owner and without its sockets.
 func packFolder(to io.Writer, folder string) error {
 	w := tar.NewWriter(to)
-	err := filepath.Walk(folder, func(path string, info fs.FileInfo, err error) error {
+	return cmp.Or(addFolder(w, folder, copyFolder[1:]), w.Close())
+}
+
+// addFolder adds a folder or a file to an archive, under another name.
+func addFolder(w *tar.Writer, folder, name string) error {
+	return filepath.Walk(folder, func(path string, info fs.FileInfo, err error) error {
 		if errors.Is(err, fs.ErrNotExist) || err == nil && info.Mode()&(fs.ModeSocket|fs.ModeDevice) != 0 {
 			return nil
 		} else if err != nil {
@@ -187,7 +192,7 @@ func packFolder(to io.Writer, folder string) error {
 		if err != nil {
 			return err
 		}
-		header.Name = copyFolder[1:] + path[len(folder):]
+		header.Name = name + path[len(folder):]
 		if err := w.WriteHeader(header); err != nil || !info.Mode().IsRegular() {
 			return err
 		}
@@ -197,7 +202,6 @@ func packFolder(to io.Writer, folder string) error {
 		}
 		return cmp.Or(err, f.Close())
 	})
-	return cmp.Or(err, w.Close())
 }
 
 func (s *Stack) removeCopiedFiles() error {

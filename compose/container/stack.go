@@ -21,6 +21,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/compose"
+	known "github.com/mqlab/mqlab/internal/project"
 )
 
 // Service names a user's service and says how to wrap it.
@@ -28,12 +29,11 @@ type Service struct {
 	Name, File string   // in a compose file; without File, Compose finds the file
 	Image      string   // instead of Name
 	Command    []string // replaces the service's command; may be empty
-	Product    string   // the broker that mqlab provides
+	Products   []string // the brokers that mqlab may provide
+	Files      []string // absolute paths on this machine, which the container gets below HostFiles
 
-	Wrapper []string          // the new entrypoint, which gets the service's command line
-	Mounts  map[string]string // paths on the engine's machine, by path in the container
-	// Executable returns the content of Program for an architecture, such as arm64. Executable may be nil.
-	Executable func(architecture string) ([]byte, error)
+	// Executable returns the files of known.Folder for an architecture, such as arm64, by their names.
+	Executable func(architecture string) (map[string][]byte, error)
 }
 
 // Stack is a private copy of a user's service and its dependencies.
@@ -46,9 +46,12 @@ type Stack struct {
 	say      func(string)
 	settings []string
 	emulated string
-	imageID  string  // of the tested service
-	wrapped  int     // the words of the wrapper
-	tested   *broker // watches the service's container
+	imageID  string // of the tested service
+	inside   known.Container
+	origins  []string
+	built    []string // the services whose images are up to date
+	replaced []string // the products whose brokers mqlab has left out
+	tested   *broker  // watches the service's container
 
 	copies      map[string]string // the folder for each volume of a sandbox
 	files       string            // has the copies of single files
@@ -61,14 +64,18 @@ func (p *Provider) Up(ctx context.Context, o *compose.Opener, service Service) (
 	if err != nil {
 		return nil, err
 	}
-	s := &Stack{engine: e, name: "mqlab-" + strings.ToLower(rand.Text()[:10]), say: o.Say, wrapped: len(service.Wrapper)}
+	s := &Stack{engine: e, name: "mqlab-" + strings.ToLower(rand.Text()[:10]), say: o.Say}
 	if s.tool, err = findCompose(ctx); err != nil {
 		return nil, err
 	}
 	if err := s.read(ctx, service); err != nil {
 		return nil, err
 	}
-	architecture, executable, err := p.program(ctx, service)
+	architecture, err := p.Architecture(ctx)
+	if err != nil {
+		return nil, err
+	}
+	executable, err := service.Executable(architecture)
 	if err != nil {
 		return nil, err
 	}
@@ -79,14 +86,11 @@ func (p *Provider) Up(ctx context.Context, o *compose.Opener, service Service) (
 		return nil, errors.Join(err, s.removeCopiedFiles())
 	}
 	o.Say("starting " + s.project.tested + " and its dependencies")
-	if executable != nil {
-		err = s.copyProgram(ctx, executable, e.labels(o, "service"))
-	}
-	if err == nil {
+	if err = s.copyProgram(ctx, executable, service.Files, e.labels(o, "service")); err == nil {
 		err = s.fillCopies(ctx, e.labels(o, "service"))
 	}
 	if err == nil {
-		err = s.apply(ctx, "up", "--detach", "--build", s.project.tested)
+		err = s.apply(ctx, append([]string{"up", "--detach", s.project.tested}, s.holders()...)...)
 	}
 	if err != nil {
 		return nil, errors.Join(err, s.Down())
@@ -106,7 +110,7 @@ func findCompose(ctx context.Context) ([]string, error) {
 	return []string{"docker-compose"}, nil
 }
 
-// read lets Compose resolve the user's files.
+// read lets Compose resolve the user's files. The service may have neither a name nor an image.
 func (s *Stack) read(ctx context.Context, service Service) error {
 	s.project = project{object{}, cmp.Or(service.Name, "service")}
 	if service.Image != "" {
@@ -125,7 +129,9 @@ func (s *Stack) read(ctx context.Context, service Service) error {
 		if s.project.file = (object{}); err == nil {
 			err = yaml.Unmarshal(resolved, &s.project.file)
 		}
-		if err == nil && (i == 0 || s.project.services()[service.Name] != nil) {
+		if err == nil && service.Name == "" {
+			return nil
+		} else if err == nil && (i == 0 || s.project.services()[service.Name] != nil) {
 			return s.project.check()
 		}
 		first = cmp.Or(first, err)
@@ -136,12 +142,12 @@ func (s *Stack) read(ctx context.Context, service Service) error {
 // prepare rewrites the project for the test.
 func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service, architecture string) error {
 	p, labels := s.project, s.engine.labels(o, "service")
-	folder, _ := os.Getwd() // only tells the images of different projects apart
-	p.dropBroker(service.Product)
+	s.origins = p.origins()
+	s.replaced = slices.DeleteFunc(slices.Clone(service.Products), func(product string) bool { return !p.dropBroker(product) })
 	if err := p.revealBinds(); err != nil {
 		return err
 	}
-	p.isolate(labels, fmt.Sprintf("mqlab-%.4x", sha256.Sum256([]byte(folder+service.File))))
+	p.isolate(labels, imagePrefix(service.File))
 	if err := s.enclose(ctx); err != nil {
 		return err
 	}
@@ -163,29 +169,44 @@ func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service,
 		return err
 	}
 	s.imageID, s.settings = image.ID, append(p.settings(), image.Config.Env...)
-	p.wrap(service, image.Config.Entrypoint, image.Config.Cmd)
+	p.wrap(service.Command, image.Config.Entrypoint, image.Config.Cmd)
 	p.service()["container_name"] = s.name
-	if service.Executable == nil {
-		return nil
-	}
-	s.emulated = p.emulation(architecture, image.Architecture)
-	p.mountProgram(p.service(), s.name)
+	s.emulated = p.emulation(p.tested, architecture, image.Architecture)
+	neighbours := p.neighbours()
 	if owner := p.leaveHost(o.Say); owner != nil {
-		owner["image"], owner["entrypoint"] = image.ID, literals(service.Wrapper)
-		owner["healthcheck"], owner["stop_signal"] = object{"disable": true}, "SIGTERM"
-		disown(owner)
-		label(owner, labels)
-		p.mountProgram(owner, s.name)
+		p.addWaiter(owner, image.ID, known.Holder(privateHost), labels)
 	}
+	for _, name := range p.dependencies() {
+		if name == privateHost {
+			continue
+		}
+		image, err := s.image(ctx, o, name)
+		if err != nil {
+			return err
+		}
+		if slices.Contains(neighbours, name) {
+			neighbour := p.describe(name)
+			neighbour.Emulated, neighbour.Local = p.emulation(name, architecture, image.Architecture), p.networkOwner(name) == p.networkOwner(p.tested)
+			s.inside.Neighbours = append(s.inside.Neighbours, neighbour)
+			p.addHolder(name, image.ID, labels)
+		}
+	}
+	s.inside.Added, s.inside.Dropped = p.equip(s.name, labels)
 	return nil
+}
+
+// imagePrefix tells the images of different projects apart.
+func imagePrefix(file string) string {
+	folder, _ := os.Getwd() // without it, Compose has failed before
+	return fmt.Sprintf("mqlab-%.4x", sha256.Sum256([]byte(folder+file)))
 }
 
 // image builds or pulls the image of a service, and inspects the image.
 func (s *Stack) image(ctx context.Context, o *compose.Opener, name string) (image client.ImageInspectResult, err error) {
 	ref, _ := child(s.project.services(), name)["image"].(string)
-	if builder := s.project.builder(ref); builder != "" {
+	if builder := s.project.builder(ref); builder != "" && !slices.Contains(s.built, builder) {
 		o.Say("building " + builder)
-		err = s.apply(ctx, "build", builder)
+		s.built, err = append(s.built, builder), s.apply(ctx, "build", builder)
 	} else if _, missing := s.engine.inspectImage(ctx, ref); missing != nil {
 		o.Say("pulling the image " + ref)
 		err = s.apply(ctx, "pull", name)
@@ -212,13 +233,26 @@ func (s *Stack) apply(ctx context.Context, args ...string) error {
 func (s *Stack) run(ctx context.Context, input []byte, args ...string) ([]byte, error) {
 	var said bytes.Buffer
 	c := exec.CommandContext(ctx, s.tool[0], slices.Concat(s.tool[1:], args)...)
-	c.Env = append(os.Environ(), envEngine+"="+s.engine.cli.DaemonHost())
+	if s.engine != nil { // Compose reads its files without one
+		c.Env = append(os.Environ(), envEngine+"="+s.engine.cli.DaemonHost())
+	}
 	c.Stdin, c.Stderr, c.WaitDelay = bytes.NewReader(input), &said, time.Second
 	out, err := c.Output()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w: %s", strings.Join(s.tool, " "), err, brokers.LastWords(append(out, said.Bytes()...)))
 	}
 	return out, nil
+}
+
+// Inside returns what the mqlab in the tested container must know.
+func (s *Stack) Inside() known.Container { return s.inside }
+
+// Origins returns the folders and files of this machine from which the tested container has its files.
+func (s *Stack) Origins() []string { return s.origins }
+
+// Suits reports whether the stack lacks no broker other than a product's.
+func (s *Stack) Suits(product string) bool {
+	return !slices.ContainsFunc(s.replaced, func(other string) bool { return other != product })
 }
 
 // Died is closed when the service's container has ended.

@@ -61,9 +61,28 @@ func TestRealEngineServiceInCompose(t *testing.T) {
 func TestRealEngineServiceInImage(t *testing.T) {
 	t.Parallel()
 	m := withEngine(t)
-	out, _ := m.Must(clitest.ExitInconclusive, serviceTest("--image", "mqlab-local/mqlab:latest", "--", "role", "consumer", "--lab", "rabbitmq/consumer-crash")...)
-	if !strings.Contains(out, "\n  --waive 'no reference'\nPASSED: ") {
+	out, _ := m.Must(0, serviceTest("--image", "mqlab-local/mqlab:latest", "--", "role", "consumer", "--lab", "rabbitmq/consumer-crash")...)
+	if !strings.Contains(out, "\nSAFE") {
 		t.Error(out)
+	}
+	checkEngineEmpty(m)
+}
+
+// The worker also checks that it has the user and the capabilities of its compose file.
+func TestRealEngineServiceIsComparedWithAReference(t *testing.T) {
+	t.Parallel()
+	m := withEngine(t)
+	if err := os.CopyFS(m.Dir, os.DirFS("testdata/shop")); err != nil {
+		t.Fatal(err)
+	}
+	out, said := m.Must(1, "test", "--compose", "worker", "--message", `{"id": "order-{n}", "amount": 40}`, "--only", "before UPDATE")
+	for _, want := range []string{"from the image of the service db", "mqlab test --queue orders", "> worker/worker.py:", "+ totals.amount  40"} {
+		if !strings.Contains(said+out, want) {
+			t.Errorf("%q is missing in:\n%s%s", want, said, out)
+		}
+	}
+	if latest, err := os.ReadFile(filepath.Join(m.Dir, "latest.txt")); string(latest) != "none\n" {
+		t.Errorf("the mounted file has %q, %v", latest, err)
 	}
 	checkEngineEmpty(m)
 }

@@ -38,6 +38,8 @@ spec:
           env:
             - {name: SHARDS, value: "4"}
             - {name: DIVIDE, value: shard} # shard: each pod runs some tests; split: a part of every test
+          securityContext:
+            capabilities: {add: [SYS_PTRACE]} # to shorten some timers; without it, such a program is PASSED at best
           resources:
             requests: {cpu: "2", memory: 2Gi}
           volumeMounts:

@@ -4,7 +4,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -56,10 +55,9 @@ func safePath(dir string) (string, error) {
 func linkTo(dir string) string { return "/tmp/mqlab-" + filepath.Base(dir) }
 
 // remove deletes a folder and its symlink.
-func remove(dir string) error {
-	err := os.Remove(linkTo(dir))
-	if errors.Is(err, fs.ErrNotExist) {
-		err = nil
+func remove(dir string) (err error) {
+	if _, missing := os.Lstat(linkTo(dir)); missing == nil { // a read-only /tmp refuses even the removal of a missing file
+		err = os.Remove(linkTo(dir))
 	}
 	return errors.Join(err, os.RemoveAll(dir))
 }

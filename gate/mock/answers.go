@@ -171,3 +171,14 @@ func (s *Server) miss(req *http.Request) {
 		s.Missed(Miss{Service: s.String(), Method: req.Method, Path: req.URL.EscapedPath(), File: s.File})
 	}
 }
+
+// Paths returns the absolute paths that Answers may read, beginning with the service's file, or nil if that is missing.
+func (s Service) Paths() []string {
+	file, err := filepath.Abs(s.File)
+	if _, missing := os.Stat(s.File); err != nil || missing != nil {
+		return nil
+	}
+	dir := filepath.Dir(file)
+	paths := []string{file, filepath.Join(dir, bodiesFolder), filepath.Join(filepath.Dir(dir), bodiesFolder)}
+	return slices.DeleteFunc(paths, func(path string) bool { return path != file && !isFolder(path) })
+}

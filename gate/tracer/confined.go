@@ -4,6 +4,7 @@ package tracer
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/mqlab/mqlab/gate/tracer/internal/entry"
 	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/decrypt"
 )
@@ -37,12 +39,25 @@ func confinementRules(routed bool) []unix.SockFilter {
 // enterView makes a new process start in a view. Without root, chroot needs a user namespace. The process keeps its
 // IDs, and loses the namespace's privileges when it loads its executable.
 func enterView(a *os.ProcAttr, v confine.View) *os.ProcAttr {
+	if v.Account != nil { // see roleIn
+		return a
+	}
 	if a.Dir, a.Sys.Chroot = v.Dir, v.Root; v.Root != "" && os.Geteuid() != 0 {
 		a.Sys.Cloneflags = unix.CLONE_NEWUSER
 		a.Sys.UidMappings = []syscall.SysProcIDMap{{ContainerID: os.Geteuid(), HostID: os.Geteuid(), Size: 1}}
 		a.Sys.GidMappings = []syscall.SysProcIDMap{{ContainerID: os.Getegid(), HostID: os.Getegid(), Size: 1}}
 	}
 	return a
+}
+
+// roleIn is enterView for a view with an account.
+func roleIn(v confine.View) entry.Role {
+	a := v.Account
+	if a == nil {
+		return entry.Role{}
+	}
+	root := strings.Replace(v.Root, "/proc/self/", fmt.Sprintf("/proc/%d/", os.Getpid()), 1)
+	return entry.Role{Assumed: true, Root: root, Dir: v.Dir, UID: a.UID, GID: a.GID, Groups: a.Groups, Dropped: a.Dropped}
 }
 
 func (o *Options) view() confine.View {

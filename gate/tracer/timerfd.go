@@ -62,6 +62,8 @@ func shortenTimer(pid, number int, by time.Duration) error {
 	timer, err := copyDescriptor(pid, number)
 	if errors.Is(err, unix.EBADF) {
 		return nil // closed by now
+	} else if errors.Is(err, unix.EPERM) {
+		return fmt.Errorf("%w; a container needs the capability SYS_PTRACE for that, as in docker run --cap-add SYS_PTRACE", err)
 	} else if err != nil {
 		return err
 	}

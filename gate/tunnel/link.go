@@ -6,18 +6,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net"
-	"slices"
-	"strings"
+	"sync"
 
 	"golang.org/x/crypto/ssh"
 )
 
 // The types of a link's channels.
 const (
-	controlChannel = "control" // its data lists the ports that the host offers
-	portChannel    = "port"    // its data is a port that the host offers
+	controlChannel = "control"
+	callsChannel   = "calls"
+	portChannel    = "port" // its data is a port that the host offers
 )
 
 // Link is one side of a tunnel over a single stream. Read and Write use the control connection.
@@ -26,29 +25,43 @@ const (
 // private already, so neither side proves its identity.
 type Link struct {
 	io.ReadWriter
-	end  *End
-	peer ssh.Conn
+	// Calls is a second connection, on which the container asks the host for something.
+	Calls io.ReadWriteCloser
+
+	end   *End
+	peer  ssh.Conn
+	ports sync.Map // the server for each port that the host offers, or the ports on which the container listens
 }
 
-// Host opens the host's side of a link, and takes over the stream. The other side can reach those
-// servers, each HOST:PORT, that are on this machine. The caller must call Close.
-func Host(ctx context.Context, stream io.ReadWriteCloser, servers []string) (*Link, error) {
+// Host opens the host's side of a link, and takes over the stream. The caller must call Close.
+func Host(ctx context.Context, stream io.ReadWriteCloser) (*Link, error) {
 	defer context.AfterFunc(ctx, func() { _ = stream.Close() })()
 	config := &ssh.ClientConfig{HostKeyCallback: ssh.InsecureIgnoreHostKey()}
 	peer, channels, requests, err := ssh.NewClientConn(conn{ReadWriteCloser: stream}, "", config)
 	if err != nil {
 		return nil, fmt.Errorf("open the tunnel: %w", err)
 	}
-	l, offered := newLink(peer, requests), onThisMachine(servers)
-	l.serve(channels, offered)
-	if l.ReadWriter, err = l.open(controlChannel, strings.Join(slices.Sorted(maps.Keys(offered)), " ")); err != nil {
+	l := newLink(peer, requests)
+	l.serve(channels)
+	if l.ReadWriter, err = l.open(controlChannel, ""); err == nil {
+		l.Calls, err = l.open(callsChannel, "")
+	}
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open the tunnel: %w", err), l.Close())
 	}
 	return l, nil
 }
 
-// Guest opens the container's side of a link, and takes over the stream. Guest listens on each port
-// that the host offers. The caller must call Close.
+// Offer lets the container reach those servers, each HOST:PORT, that are on this machine. It returns the ports for Listen.
+func (l *Link) Offer(servers []string) (ports []string) {
+	for port, server := range onThisMachine(servers) {
+		l.ports.Store(port, server)
+		ports = append(ports, port)
+	}
+	return ports
+}
+
+// Guest opens the container's side of a link, and takes over the stream. The caller must call Close.
 func Guest(ctx context.Context, stream io.ReadWriteCloser) (*Link, error) {
 	defer context.AfterFunc(ctx, func() { _ = stream.Close() })()
 	key, err := ssh.NewSignerFromKey(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
@@ -62,10 +75,28 @@ func Guest(ctx context.Context, stream io.ReadWriteCloser) (*Link, error) {
 		return nil, fmt.Errorf("open the tunnel: %w", err)
 	}
 	l := newLink(peer, requests)
-	if err := l.welcome(<-channels); err != nil {
+	if l.ReadWriter, err = accept(<-channels); err == nil {
+		l.Calls, err = accept(<-channels)
+	}
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open the tunnel: %w", err), l.Close())
 	}
 	return l, nil
+}
+
+// Listen leads some ports of the container to the servers that the host has offered there.
+func (l *Link) Listen(ports []string) error {
+	for _, port := range ports {
+		if _, listens := l.ports.LoadOrStore(port, ""); listens {
+			continue
+		}
+		ln, err := new(net.ListenConfig).Listen(l.end.ctx, "tcp", "127.0.0.1:"+port)
+		if err != nil {
+			return fmt.Errorf("open a tunnel to the host: %w", err)
+		}
+		l.end.forward(ln, func(context.Context) (io.ReadWriteCloser, error) { return l.open(portChannel, port) })
+	}
+	return nil
 }
 
 func newLink(peer ssh.Conn, requests <-chan *ssh.Request) *Link {
@@ -77,20 +108,12 @@ func newLink(peer ssh.Conn, requests <-chan *ssh.Request) *Link {
 	return l
 }
 
-// welcome listens on the offered ports, and accepts the control connection.
-func (l *Link) welcome(control ssh.NewChannel) (err error) {
-	if control == nil {
-		return io.ErrUnexpectedEOF
+func accept(wish ssh.NewChannel) (ssh.Channel, error) {
+	if wish == nil {
+		return nil, io.ErrUnexpectedEOF
 	}
-	for port := range strings.FieldsSeq(string(control.ExtraData())) {
-		ln, err := new(net.ListenConfig).Listen(l.end.ctx, "tcp", "127.0.0.1:"+port)
-		if err != nil {
-			return errors.Join(err, control.Reject(ssh.ConnectionFailed, err.Error()))
-		}
-		l.end.forward(ln, func(context.Context) (io.ReadWriteCloser, error) { return l.open(portChannel, port) })
-	}
-	l.ReadWriter, _, err = control.Accept() // neither side sends a request on a channel
-	return err
+	channel, _, err := wish.Accept() // neither side sends a request on a channel
+	return channel, err
 }
 
 func (l *Link) open(kind, data string) (ssh.Channel, error) {
@@ -98,11 +121,13 @@ func (l *Link) open(kind, data string) (ssh.Channel, error) {
 	return channel, err
 }
 
-// serve connects the other side's channels. offered has the server for each port.
-func (l *Link) serve(channels <-chan ssh.NewChannel, offered map[string]string) {
+// serve connects the other side's channels.
+func (l *Link) serve(channels <-chan ssh.NewChannel) {
 	l.end.tasks.Go(func() {
 		for wish := range channels {
-			l.end.tasks.Go(func() { l.connect(wish, offered[string(wish.ExtraData())]) })
+			offered, _ := l.ports.Load(string(wish.ExtraData()))
+			address, _ := offered.(string) // nothing answers at an empty address
+			l.end.tasks.Go(func() { l.connect(wish, address) })
 		}
 	})
 }

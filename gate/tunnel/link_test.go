@@ -24,9 +24,10 @@ func linked(t *testing.T, servers ...string) (host, guest *Link) {
 		guest, err = Guest(t.Context(), os.NewFile(uintptr(ends[0]), "guest"))
 		opened <- err
 	}()
-	host, err = Host(t.Context(), os.NewFile(uintptr(ends[1]), "host"), servers)
+	host, err = Host(t.Context(), os.NewFile(uintptr(ends[1]), "host"))
 	check(t, errors.Join(err, <-opened))
 	t.Cleanup(func() { check(t, errors.Join(host.Close(), guest.Close())) })
+	check(t, guest.Listen(host.Offer(servers)))
 	return host, guest
 }
 

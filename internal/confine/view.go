@@ -15,6 +15,24 @@ type View struct {
 	Root string
 	// Dir is the working folder. Origin is the user's folder, if Dir is a copy of it.
 	Dir, Origin string
+	// Account is that of each new process, or nil for mqlab's own. Only root can have one.
+	Account *Account
+}
+
+// Account is the user of a process, and its capabilities.
+type Account struct {
+	UID, GID uint32
+	Groups   []uint32
+	// Dropped has a bit for each capability that the process can never get, even as root.
+	Dropped uint64
+}
+
+// Give makes the account the owner of a file. Without an account, the file stays mqlab's.
+func (a *Account) Give(path string) error {
+	if a == nil {
+		return nil
+	}
+	return os.Chown(path, int(a.UID), int(a.GID))
 }
 
 // Path returns the path at which mqlab finds a file of the sandbox.

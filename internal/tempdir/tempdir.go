@@ -3,6 +3,7 @@
 package tempdir
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -20,9 +21,31 @@ const Memory = "/dev/shm"
 
 const lockSuffix = ".lock"
 
+// relocated is set in a service's container, where $TMPDIR belongs to the program.
+var relocated struct {
+	parent   string
+	uid, gid int
+}
+
+// Relocate makes New use another directory, and give each folder to a user. Call it before any folder is created.
+func Relocate(parent string, uid, gid int) {
+	relocated.parent, relocated.uid, relocated.gid = parent, uid, gid
+}
+
+// Parent returns the directory that New uses.
+func Parent() string { return cmp.Or(relocated.parent, os.TempDir()) }
+
 // New creates a private folder in the temporary directory. Call remove when the folder is no longer needed: the
 // garbage collector releases the lock of a function that was dropped.
-func New() (dir string, remove func() error, err error) { return In(os.TempDir()) }
+func New() (dir string, remove func() error, err error) {
+	if dir, remove, err = In(Parent()); err != nil || relocated.parent == "" {
+		return dir, remove, err
+	}
+	if err := os.Chown(dir, relocated.uid, relocated.gid); err != nil {
+		return "", nil, errors.Join(err, remove())
+	}
+	return dir, remove, nil
+}
 
 // In is New for another directory.
 func In(parent string) (dir string, remove func() error, err error) {
@@ -65,7 +88,7 @@ func isOwn(dir string) bool {
 
 // Sweep removes the folders whose owners have been killed.
 func Sweep() {
-	sweep(os.TempDir())
+	sweep(Parent())
 	sweep(Memory)
 }
 

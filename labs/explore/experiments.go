@@ -33,6 +33,7 @@ func (t *Test) performExperiments(ctx context.Context, reserve func(int64) (int6
 		if c.Caches, err = quickstart.New(); err != nil {
 			return nil, err
 		}
+		c.Caches.Bytecode = t.Lab.Scenario.Test.InContainer()
 	}
 	defer func() { err = errors.Join(err, c.Caches.Close()) }()
 	return t.withSandbox(ctx, c, func(box *sandbox.Sandbox) (*Result, error) { return t.experiment(ctx, box, pool, began, reserve) })

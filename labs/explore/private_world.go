@@ -80,12 +80,14 @@ func (w *privateWorld) Clone(ctx context.Context, from experiment.Snapshot, late
 func (w *privateWorld) FillCaches()                        { w.Caches.Fill() }
 func (w *privateWorld) GiveUpCaches(lastWords string) bool { return w.Caches.GiveUp(lastWords) }
 func (w *privateWorld) MovePorts(move bool)                { w.MovesPorts = move }
-func (w *privateWorld) Refusals() []history.Gap            { return refusals(w.Sandbox) }
 
-// refusals rules out SAFE for a program that was kept from a part of its work.
-func refusals(box *sandbox.Sandbox) (gaps []history.Gap) {
-	for _, place := range box.Refused() {
+// Refusals rules out SAFE for a program that was kept from a part of its work, or whose timers may not have fired.
+func (w *privateWorld) Refusals() (gaps []history.Gap) {
+	for _, place := range w.Refused() {
 		gaps = append(gaps, history.Gap{Place: place, Why: "the sandbox has refused it"})
+	}
+	if err := w.Immovable(); err != nil && !w.Test.RealTime {
+		gaps = append(gaps, history.Gap{Place: "late work", Why: "the program's clock cannot be moved: " + err.Error()})
 	}
 	return gaps
 }

@@ -9,33 +9,31 @@ import (
 	"sync"
 	"time"
 
-	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/baseline"
 	"github.com/mqlab/mqlab/labs/internal/run/sourcelines"
+	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
 // The order of moments is exact only if the proxy and the tracer run beside the program. For a
 // service in a container, a second mqlab therefore runs the whole engine there. The host keeps
-// the terminal, the broker, the state folder and the run folders.
+// the terminal, a real broker, the state folder and the run folders.
 
 // job is the host's first message.
 type job struct {
-	Setup               history.Setup
-	Lab, Address, Login string
-	Origin              brokers.Origin
-	Allowed             []int         // ports of other brokers
-	Earlier, Failed     []string      // see Engine
-	Elapsed             time.Duration // as above; the container may have another clock
+	Setup           history.Setup
+	Lab, Login      string
+	Allowed         []int         // ports of other brokers
+	Earlier, Failed []string      // see Engine
+	Elapsed         time.Duration // as above; the container may have another clock
 }
 
 // question is a message from the container. The host answers each one with a reply.
 type question struct {
 	Progress *Progress
 	Numbers  int64
-	Act      brokers.Act
 	Result   *Result
 	Failure  string
 }
@@ -47,6 +45,14 @@ type reply struct {
 	Failure   string
 }
 
+// Entered is the connection to Serve in a service's container.
+type Entered struct {
+	io.ReadWriteCloser
+	Leave func()
+	// Origins are the host's folders from which the container has its files.
+	Origins []string
+}
+
 // lastReport is the time in which the container must send the result of an interrupted test.
 const lastReport = 5 * time.Second
 
@@ -55,11 +61,11 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 	linked, hangUp := context.WithCancel(context.WithoutCancel(ctx))
 	defer hangUp()
 	entered := context.AfterFunc(ctx, hangUp)
-	conn, leave, err := t.Enter(linked)
+	conn, err := t.Enter(linked)
 	if entered(); err != nil {
 		return nil, err
 	}
-	defer leave()
+	defer conn.Leave()
 	context.AfterFunc(linked, func() { _ = conn.Close() })
 	var sending sync.Mutex
 	in, send := json.NewDecoder(conn), func(message any) error {
@@ -67,10 +73,10 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 		defer sending.Unlock()
 		return json.NewEncoder(conn).Encode(message)
 	}
-	sc, origin := t.Lab.Scenario, t.Broker.Origin()
+	sc := t.Lab.Scenario
 	sc.Product = t.Lab.Product
 	err = send(job{
-		Setup: t.Setup, Lab: source.Encode(sc), Address: origin.Address.Secret(), Login: t.Protocol.Login, Origin: origin,
+		Setup: t.Setup, Lab: source.Encode(sc), Login: t.Protocol.Login,
 		Allowed: t.Protocol.Allowed, Earlier: t.earlier, Failed: t.Failed, Elapsed: time.Since(t.Began),
 	})
 	defer context.AfterFunc(ctx, func() {
@@ -84,10 +90,10 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 		case r.Failure != "":
 			return nil, fmt.Errorf("in the container: %s", r.Failure)
 		case r.Result != nil:
-			baseline.Quote(ctx, r.Result.History.Sites, sourcelines.Tree{Roots: t.Setup.Choice.Code, Foreign: true, Hide: t.Hide})
+			baseline.Quote(ctx, r.Result.History.Sites, sourcelines.Tree{Roots: t.Setup.Choice.Code, Origins: conn.Origins, Foreign: true, Hide: t.Hide})
 			return r.Result, interruption(ctx, r.Result.History)
 		default:
-			err = send(t.answer(ctx, r))
+			err = send(t.answer(r))
 		}
 	}
 	if ctx.Err() != nil {
@@ -96,28 +102,23 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 	return nil, fmt.Errorf("the service's container ended during the test: %w", err)
 }
 
-func (t *Test) answer(ctx context.Context, r question) (a reply) {
-	var err error
-	switch {
-	case r.Progress != nil:
+func (t *Test) answer(r question) reply {
+	if r.Progress != nil {
 		t.Progress(*r.Progress)
-	case r.Act == "":
-		a.First, err = t.reserve(r.Numbers)
-	default:
-		err = t.Broker.Act(ctx, r.Act)
+		return reply{}
 	}
+	first, err := t.reserve(r.Numbers)
 	if err != nil {
-		a.Failure = err.Error()
+		return reply{Failure: err.Error()}
 	}
-	return a
+	return reply{First: first}
 }
 
-// host is the container's view of the host and its broker. It asks one question at a time.
+// host is the container's view of the host. It asks one question at a time.
 type host struct {
 	asking  sync.Mutex
 	replies chan reply
 	out     *json.Encoder
-	origin  brokers.Origin
 }
 
 func (h *host) ask(r question) (first int64, err error) {
@@ -152,19 +153,9 @@ func (h *host) listen(in *json.Decoder, interrupt func()) {
 	}
 }
 
-func (h *host) Act(_ context.Context, a brokers.Act) error {
-	_, err := h.ask(question{Act: a})
-	return err
-}
-
-func (h *host) Origin() brokers.Origin { return h.origin }
-func (*host) Died() <-chan struct{}    { return nil }
-func (*host) Log() []byte              { return nil }
-func (*host) Release() error           { return nil }
-
 // Serve runs the test of the host at the other end of conn. command is the service's command line.
-// equip gets the test with its lab, and sets Driver, Protocol, Judge and Hide.
-func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func(*Test)) error {
+// equip gets the test with its lab, and sets the fields that the host cannot send.
+func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func(*Test) error) error {
 	in, h := json.NewDecoder(conn), &host{replies: make(chan reply, 1), out: json.NewEncoder(conn)}
 	var j job
 	err := in.Decode(&j)
@@ -177,21 +168,22 @@ func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func
 	t := &Test{
 		Lab:     &labs.Lab{File: source.File{Text: j.Lab}},
 		Setup:   j.Setup,
-		Broker:  h,
 		earlier: j.Earlier,
 		Failed:  j.Failed,
 		Began:   time.Now().Add(-j.Elapsed),
 		// The next request for numbers notices a host that has gone.
 		Progress: func(p Progress) { _, _ = h.ask(question{Progress: &p}) },
 	}
-	h.origin = j.Origin
-	if j.Origin.Product != brokers.NoProduct {
-		h.origin.Address, err = brokers.ParseAddress(j.Address)
-	}
 	var last question
-	if err = errors.Join(err, t.Lab.Decode()); err == nil {
-		equip(t)
+	if err = t.Lab.Decode(); err == nil {
+		err = equip(t)
+	}
+	if err == nil {
 		t.Protocol.Login, t.Protocol.Allowed = j.Login, j.Allowed
+		t.Lab.Scenario.Test.Command = command
+		err = t.meetNeighbours(ctx)
+	}
+	if err == nil {
 		reserve := func(count int64) (int64, error) { return h.ask(question{Numbers: count}) }
 		last.Result, err = t.perform(ctx, command, reserve)
 	}
@@ -199,4 +191,20 @@ func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func
 		last.Failure = err.Error()
 	}
 	return h.out.Encode(last)
+}
+
+// meetNeighbours adapts the test to the other containers.
+func (t *Test) meetNeighbours(ctx context.Context) error {
+	test := t.Lab.Scenario.Test
+	copied, err := sandbox.MeetNeighbours(ctx, test)
+	for _, s := range copied {
+		if s.Emulated != "" && t.Setup.Emulated == "" {
+			t.Setup.Emulated = "for the service " + s.Name + ", " + s.Emulated
+		}
+	}
+	for _, name := range test.Neighbours {
+		t.Progress(Progress{Phase: Sandboxed, Name: fmt.Sprintf("%-9s %s keeps its data from fault to fault, as a server of --reach does; "+
+			"--mock %[2]s stands in for it", "reach", name)})
+	}
+	return err
 }

@@ -4,7 +4,6 @@ package explore
 
 import (
 	"context"
-	"io"
 	"net"
 	"slices"
 	"testing"
@@ -14,18 +13,20 @@ import (
 // delegated runs a test's engine behind a pipe, as in a container.
 func delegated(t *testing.T, test *Test) *judged {
 	t.Helper()
-	test.Enter = func(ctx context.Context) (io.ReadWriteCloser, func(), error) {
+	test.Enter = func(ctx context.Context) (*Entered, error) {
 		host, guest := net.Pipe()
 		served := make(chan error, 1)
 		go func() {
-			served <- Serve(ctx, guest, test.Lab.Scenario.Test.Command, func(inside *Test) {
+			served <- Serve(ctx, guest, test.Lab.Scenario.Test.Command, func(inside *Test) error {
 				inside.Driver, inside.Protocol, inside.Judge = test.Driver, test.Protocol, test.Judge
+				inside.Broker = test.Broker
+				return nil
 			})
 		}()
-		return host, func() {
+		return &Entered{ReadWriteCloser: host, Leave: func() {
 			succeed(t, host.Close())
 			<-served //nolint:errcheck // the host has got the result or the failure
-		}, nil
+		}}, nil
 	}
 	return judgeResult(t, need(test.delegate(t.Context()))(t))
 }

@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -42,22 +41,6 @@ func (t *Test) withSandbox(ctx context.Context, c sandbox.Config, use func(*sand
 		err = errors.New("interrupted") // no data stays
 	}
 	return result, err
-}
-
-// performInContainer runs all faults in a single sandbox, because a container has no snapshots.
-func (t *Test) performInContainer(ctx context.Context, command []string, reserve func(int64) (int64, error)) (*Result, error) {
-	began := time.Now()
-	return t.withSandbox(ctx, sandbox.Config{}, func(box *sandbox.Sandbox) (*Result, error) {
-		sc, around := t.inside(box, began)
-		ctx, leave := box.Context(ctx)
-		defer leave()
-		result, err := t.runEngine(ctx, sc, around, command, reserve)
-		if failed := box.Check(ctx); failed != nil || result == nil {
-			return nil, cmp.Or(failed, err)
-		}
-		result.History.State.Gaps = append(result.History.State.Gaps, refusals(box)...)
-		return result, err
-	})
 }
 
 // inside returns a copy of the scenario for a sandbox, and the surroundings of its program.

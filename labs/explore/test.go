@@ -43,7 +43,7 @@ type Test struct {
 	// NewProtocol returns another value like Protocol. With it, an emptied real broker may serve several runs.
 	NewProtocol func() wire.Protocol
 	// Enter starts the container of a service, and returns the connection to Serve in that container.
-	Enter    func(context.Context) (conn io.ReadWriteCloser, leave func(), err error)
+	Enter    func(context.Context) (*Entered, error)
 	Judge    Judge
 	Progress func(Progress)
 	Hide     func(string) string // see Engine
@@ -85,14 +85,10 @@ func (t *Test) perform(ctx context.Context, command []string, reserve func(int64
 	t.topology, t.misses = new(topology.Memory), new(misses)
 	defer func() { t.addLearned(result) }()
 	freeport.ReserveMentioned(slices.Concat(command, os.Environ(), test.Env, test.Probes(), []string{test.Request})...)
-	switch t.Lab.Scenario.Way() {
-	case labs.InPlace:
+	if t.Lab.Scenario.Way() == labs.InPlace {
 		return t.performInPlace(ctx, command, reserve)
-	case labs.InExperiments:
-		return t.performExperiments(ctx, reserve)
-	default:
-		return t.performInContainer(ctx, command, reserve)
 	}
+	return t.performExperiments(ctx, reserve)
 }
 
 func (t *Test) performInPlace(ctx context.Context, command []string, reserve func(int64) (int64, error)) (*Result, error) {

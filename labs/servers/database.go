@@ -13,6 +13,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/dotenv"
 	"github.com/mqlab/mqlab/internal/freeport"
 	"github.com/mqlab/mqlab/labs"
@@ -112,7 +113,8 @@ type privateDatabase struct {
 	failure atomic.Pointer[error]
 }
 
-func (d *privateDatabase) Start(command, _ string, env []string, _ func(name, title string) bool) (*child.Child, error) {
+func (d *privateDatabase) Start(command string, view confine.View, env []string, _ func(name, title string) bool) (*child.Child, error) {
+	command = "cd " + child.Quote(view.Dir) + " && " + command
 	if d.clock == nil || launch.Traceable() != nil {
 		return child.Spawn(command, env)
 	}

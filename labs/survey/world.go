@@ -20,6 +20,9 @@ type World struct {
 
 // Start opens the sandbox, and puts a program into it. The caller must call Stop, also after an error.
 func (w *World) Start(ctx context.Context, p *Program) (err error) {
+	if _, err := sandbox.MeetNeighbours(ctx, p.Test); err != nil {
+		return err
+	}
 	if w.box, err = sandbox.Open(ctx, sandbox.Config{Test: p.Test, Login: w.Login, Patience: p.Patience, Note: w.Note}); err == nil {
 		p.box, p.Fence, p.Env = w.box, w.box.Fence, append(p.Env, w.box.Env()...)
 	}

@@ -26,7 +26,7 @@ func Variables(drivers []brokers.Driver) []Variable {
 	return []Variable{
 		{[]string{compose.EnvChoice}, "default for `--broker`, as a comma-separated list; put addresses with passwords here"},
 		{[]string{"MQLAB_ALLOW_PORTS"}, "ports of other brokers that your program may reach, such as `9092,1883`"},
-		{[]string{"MQLAB_LINUX_EXECUTABLE"}, "the static Linux mqlab that runs inside a service's container (default: mqlab finds it)"},
+		{[]string{"MQLAB_LINUX_EXECUTABLE"}, "a static Linux mqlab that runs inside a service's container (default: mqlab finds it)"},
 		{[]string{"MQLAB_LOGIN"}, "default for `--login`, also for labs: USER:PASSWORD for the program's database, or for a broker with SCRAM"},
 		{[]string{"MQLAB_SECRET_1"}, "a secret that a saved lab needs and that had no variable; further secrets have further numbers"},
 		{[]string{"MQLAB_STATE"}, "folder that records kept brokers and killed runs (default `~/.local/state/mqlab`)"},

@@ -9,8 +9,12 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path"
 	"path/filepath"
+	"runtime"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/project"
 )
 
 // Env names the variable that overrides the search.
@@ -22,10 +26,22 @@ const Env = "MQLAB_LINUX_EXECUTABLE"
 //go:embed carried.gz
 var carried string
 
-// Executable returns a static Linux executable for an architecture, such as arm64. self is the path
-// of the running mqlab.
-func Executable(self, architecture string) ([]byte, error) {
-	return find(self, carried, architecture)
+// Files returns the content of project.Folder for an architecture, such as arm64: a static executable, or else the
+// running one with its libraries. self is the path of the running mqlab.
+func Files(self, architecture string) (map[string][]byte, error) {
+	executable, err := find(self, carried, architecture)
+	if err == nil {
+		return map[string][]byte{path.Base(project.Program): executable}, nil
+	}
+	if isOwn := runtime.GOOS == "linux" && runtime.GOARCH == architecture && os.Getenv(Env) == ""; !isOwn {
+		return nil, err
+	}
+	mappings, _ := os.ReadFile("/proc/self/maps") // without it, the loader in the container names the libraries
+	files, unmoved := withLibraries(self, filesIn(mappings))
+	if unmoved != nil {
+		return nil, fmt.Errorf("%w (%w)", err, unmoved)
+	}
+	return files, nil
 }
 
 func find(self, packed, architecture string) ([]byte, error) {

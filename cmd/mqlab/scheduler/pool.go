@@ -73,7 +73,7 @@ func (p *Pool) attempt(
 // openOwn returns a broker for a single lab.
 func (p *Pool) openOwn(ctx context.Context, l *labs.Lab) (brokers.Control, error) {
 	if test := l.Scenario.Test; test != nil {
-		return p.Opener.OpenForTest(ctx, l.Product, p.Choices, compose.TestNeeds{InContainer: test.InContainer(), Disposable: test.Disposable})
+		return p.Opener.OpenForTest(ctx, l.Product, p.Choices, test.Disposable)
 	}
 	return p.Opener.OpenOwn(ctx, l.Product, p.Choices)
 }

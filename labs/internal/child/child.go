@@ -16,8 +16,12 @@ import (
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/dbserver"
 )
+
+// shell has a path, because mqlab's PATH means nothing in another root.
+const shell = "/bin/sh"
 
 // grace is the time that a server has to end after SIGTERM.
 const grace = 5 * time.Second
@@ -62,6 +66,11 @@ const leashed = `(trap '' HUP INT TERM; read -r _ <&3; kill -KILL 0) >/dev/null 
 
 // Spawn starts a command without the tracer. env is the complete environment.
 func Spawn(command string, env []string) (*Child, error) {
+	return SpawnIn(confine.View{}, command, env)
+}
+
+// SpawnIn is Spawn for a view, whose root must have a shell.
+func SpawnIn(view confine.View, command string, env []string) (*Child, error) {
 	collar, leash, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -69,10 +78,10 @@ func Spawn(command string, env []string) (*Child, error) {
 	defer collar.Close()                  //nolint:errcheck // the command has its own copy
 	mark := "MQLAB_SERVER=" + rand.Text() // finds the descendants
 	c := &Child{Done: make(chan struct{}), Leash: leash}
-	cmd := exec.Command("sh", "-c", leashed, "sh", command) //nolint:noctx // Stop ends the command in order
+	cmd := exec.Command(shell, "-c", leashed, "sh", command) //nolint:noctx // Stop ends the command in order
 	cmd.ExtraFiles, cmd.Env = []*os.File{collar}, append(env, mark)
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = c, c, time.Second
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.Dir, cmd.SysProcAttr = view.Dir, Attributes(view)
 	wait, err := process.Start(cmd)
 	if err != nil {
 		return nil, errors.Join(err, leash.Close())
@@ -95,11 +104,20 @@ func Spawn(command string, env []string) (*Child, error) {
 	return c, nil
 }
 
+// Attributes start a process in a view, with a process group of its own.
+func Attributes(view confine.View) *syscall.SysProcAttr {
+	a := &syscall.SysProcAttr{Setpgid: true, Chroot: view.Root}
+	if user := view.Account; user != nil {
+		a.Credential = &syscall.Credential{Uid: user.UID, Gid: user.GID, Groups: user.Groups}
+	}
+	return a
+}
+
 // SpawnTraced starts a command under the tracer. The kernel kills traced processes when mqlab dies.
 // after runs when all processes have ended.
 func SpawnTraced(command string, t tracer.Options, after func()) (_ *Child, err error) {
 	c := &Child{Done: make(chan struct{})}
-	t.Command = []string{"sh", "-c", command}
+	t.Command = []string{shell, "-c", command}
 	if c.Helper, err = launch.StartHelper(t, c, nil); err != nil {
 		after()
 		return nil, err

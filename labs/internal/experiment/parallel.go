@@ -105,6 +105,8 @@ func (t *Test) whyInTurns() string {
 		return "each needs a real broker of its own; --broker simulated is much faster"
 	case len(t.Scenario.Test.Reach) > 0:
 		return "they share the servers of --reach"
+	case t.Scenario.Test.Reaches():
+		return "they share the containers of " + strings.Join(t.Scenario.Test.Neighbours, ", ")
 	case t.Sandbox.HasFixedPorts():
 		return "a command of --server listens on an address other than " + labs.PortPlaceholder
 	}

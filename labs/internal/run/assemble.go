@@ -46,7 +46,7 @@ func (p *Parts) addProtection() {
 	if !p.known.Surveyed() || e.Shared.older.Load() == nil { // the guard is about to read the older texts, which later runs then hide too
 		e.Shared.older.Store(p.guard.Older)
 	}
-	if !p.known.Surveyed() || len(p.Test.Reach) > 0 {
+	if !p.known.Surveyed() || p.Test.Reaches() {
 		p.data = data
 	}
 	p.Hide = e.Shared.Filter(p.Ledger.Hide)

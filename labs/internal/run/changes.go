@@ -214,7 +214,7 @@ func (r *running) unseenServers() (gaps []history.Gap) {
 
 // isReached reports whether a server lies outside the sandbox.
 func (r *running) isReached(server string) bool {
-	if len(r.Test.Reach) == 0 {
+	if !r.Test.Reaches() {
 		return false
 	}
 	inside, _ := r.env.Sandbox.Holds(server)

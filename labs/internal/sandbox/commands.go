@@ -88,8 +88,7 @@ func (s *Sandbox) SetUp(ctx context.Context) error {
 // setupEnv returns the additional variables of the set-up and the seeds.
 func (s *Sandbox) setupEnv() []string { return slices.Concat(s.Test.Env, s.Env(), s.env) }
 
-// canRunProgram is false for a program in a container.
-func (s *Sandbox) canRunProgram() bool { return s.files != nil && len(s.Test.Command) > 0 }
+func (s *Sandbox) canRunProgram() bool { return len(s.Test.Command) > 0 }
 
 // firstLogin runs the program until it logs in to a database, and returns the URL of that database, or "".
 func (s *Sandbox) firstLogin(ctx context.Context) string {

@@ -2,7 +2,6 @@ package sandbox
 
 import (
 	"context"
-	"net"
 	"slices"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/project"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/files"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/network"
@@ -26,7 +26,7 @@ func (i inside) Book() *mock.Book { return &i.sandbox.book }
 func (i inside) MovesPorts() bool { return i.sandbox.MovesPorts }
 
 func (i inside) View() confine.View {
-	if i.sandbox.files == nil {
+	if i.sandbox.files == nil { // the sandbox is still being opened
 		return confine.View{}
 	}
 	return i.sandbox.files.View()
@@ -48,7 +48,7 @@ func (i inside) Confine(t *tracer.Options) {
 		if isCache, allowed := s.Caches.Writes(path); isCache {
 			return allowed
 		}
-		allowed, matters := s.files == nil || s.files.MayWrite(path), !incidental().MatchString(path)
+		allowed, matters := s.files.MayWrite(path), !incidental().MatchString(path)
 		if matters && !allowed {
 			s.notes.refuse(path, "it is read-only here, so let the program write below the working folder or $TMPDIR")
 		} else if matters && server != nil && !files.Passing(path) && !bookkeeping().MatchString(path) {
@@ -56,9 +56,7 @@ func (i inside) Confine(t *tracer.Options) {
 		}
 		return allowed
 	}
-	if s.files != nil {
-		t.Command, t.Env = s.files.Adapt(t.Command, t.Env)
-	}
+	t.Command, t.Env = s.files.Adapt(t.Command, t.Env)
 	if server == nil {
 		t.Env = s.Caches.Variables(t.Command, t.Env)
 	}
@@ -82,8 +80,8 @@ var (
 
 // mayAsk keeps all names from DNS, except those of --reach and of the test's containers.
 func (s *Sandbox) mayAsk(host string) bool {
-	if s.Test.InContainer() {
-		return s.hosts.has(net.JoinHostPort(host, "0"))
+	if in := project.InsideOf(s.ctx); in != nil {
+		return in.Knows(s.ctx, host)
 	}
 	return host == "localhost" || slices.ContainsFunc(s.Test.Reach, func(address string) bool {
 		return strings.HasPrefix(strings.ToLower(address), host+":")

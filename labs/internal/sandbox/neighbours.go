@@ -2,37 +2,42 @@ package sandbox
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"slices"
-	"strings"
-	"sync"
-	"time"
+
+	"github.com/mqlab/mqlab/gate/mock"
+	"github.com/mqlab/mqlab/internal/project"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
 )
 
-// neighbours knows the addresses on the internal networks of a container. The engine closes those networks, so this
-// only decides which connections are reported.
-type neighbours struct {
-	known sync.Map // whether each host is a neighbour
-}
-
-func (n *neighbours) has(address string) bool {
-	host, _, err := net.SplitHostPort(address)
-	if isSocket := err != nil; isSocket {
-		return true
+// MeetNeighbours returns the other containers that have a database, which the sandbox copies. Any other keeps its data
+// from fault to fault, and becomes one of t.Neighbours, unless a mock takes its place.
+func MeetNeighbours(ctx context.Context, t *labs.Test) (copied []project.Service, _ error) {
+	in := project.InsideOf(ctx)
+	if in == nil {
+		return nil, nil
 	}
-	if near, known := n.known.Load(host); known {
-		return near.(bool)
+	for _, address := range t.Reach {
+		if host, _, err := net.SplitHostPort(address); err == nil && !in.Knows(ctx, host) {
+			return nil, fmt.Errorf("--reach %s: the containers' network has no way out; use a mock, or add the server to the service's depends_on", address)
+		}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	found, _ := net.DefaultResolver.LookupIP(ctx, "ip", host) // an unknown host has no addresses
-	own, _ := net.InterfaceAddrs()
-	near := slices.ContainsFunc(own, func(a net.Addr) bool {
-		subnet, ok := a.(*net.IPNet)
-		return ok && slices.ContainsFunc(found, subnet.Contains)
-	})
-	if mayStartLater := !strings.Contains(host, "."); near || !mayStartLater {
-		n.known.Store(host, near)
+	for _, s := range in.Neighbours {
+		root, err := in.Root(ctx, s)
+		isMocked := func(text string) bool {
+			m, _ := mock.Parse(text) // the launcher reports an error
+			return m.Host == s.Name
+		}
+		switch {
+		case err != nil:
+			return nil, err
+		case database.HasServer(root):
+			copied = append(copied, s)
+		case in.Runs(ctx, s) && !slices.ContainsFunc(t.Mocks, isMocked):
+			t.Neighbours = append(t.Neighbours, s.Name)
+		}
 	}
-	return near
+	return copied, nil
 }

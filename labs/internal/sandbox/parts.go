@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/launch"
@@ -28,8 +29,12 @@ func Parts(ctx context.Context) (parts [][2]string) {
 }
 
 func describeFiles(noOverlay error) string {
-	if noOverlay != nil {
-		return fmt.Sprintf("a copy of the working folder; no overlay (%v)", noOverlay)
+	if noOverlay == nil {
+		return "an overlay takes all writes"
 	}
-	return "an overlay takes all writes"
+	text := fmt.Sprintf("a copy of the working folder; no overlay (%v)", noOverlay)
+	if restricted, _ := os.ReadFile("/proc/sys/kernel/apparmor_restrict_unprivileged_userns"); os.Geteuid() != 0 && string(restricted) == "1\n" {
+		text += "; to allow one, run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0"
+	}
+	return text
 }

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/mqlab/mqlab/internal/tempdir"
 )
 
 // The free bytes that a sandbox needs. A database creates large files at once, and removes them again if that fails.
@@ -19,7 +21,7 @@ const (
 
 // checkRoom returns an error if a write to the temporary directory may fail for lack of space.
 func checkRoom(least uint64) error {
-	dir := os.TempDir()
+	dir := tempdir.Parent()
 	var disk syscall.Statfs_t
 	if syscall.Statfs(dir, &disk) != nil {
 		return nil // the sandbox's own writes report that
@@ -91,9 +93,5 @@ func (s *Sandbox) checkResources() error {
 	if len(s.network.Servers()) > 0 {
 		least = leastFreeForDatabase
 	}
-	var room error
-	if s.files != nil {
-		room = checkRoom(least)
-	}
-	return cmp.Or(room, limitsOf(ownGroup()).since(s.limits))
+	return cmp.Or(checkRoom(least), limitsOf(ownGroup()).since(s.limits))
 }

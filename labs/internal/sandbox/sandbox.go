@@ -19,6 +19,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/url"
 	"os"
 	"slices"
@@ -31,6 +32,7 @@ import (
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/dotenv"
+	"github.com/mqlab/mqlab/internal/project"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/files"
@@ -66,12 +68,11 @@ type Sandbox struct {
 	ctx     context.Context // ends with a failure or with Close
 	fail    context.CancelCauseFunc
 	clock   atomic.Pointer[tracer.Clock]
-	files   *files.Files // nil in a container
+	files   *files.Files
 	network *network.Network
 	book    mock.Book
 	broker  broker
 	notes   notes
-	hosts   neighbours
 	limits  limits // when the sandbox was opened
 
 	commands  []*command
@@ -82,6 +83,7 @@ type Sandbox struct {
 	env       []string
 	onLogin   atomic.Pointer[func(*url.URL)]
 	base      *Snapshot
+	immovable error // why an earlier clock could not be moved
 }
 
 // failure is a reason for which the sandbox cannot go on.
@@ -90,14 +92,12 @@ type failure struct{ error }
 // Open creates a sandbox and starts the servers of its test. Call SetUp next. The caller must call Close.
 func Open(ctx context.Context, c Config) (*Sandbox, error) {
 	return open(ctx, c, func(s *Sandbox) (err error) {
-		if !c.Test.InContainer() {
-			if s.files, err = files.Open(ctx); err != nil {
-				return err
-			}
-			s.Say("files", describeFiles(s.files.NoOverlay))
-			if names := s.files.ReadOnly; names != nil {
-				s.Say("files", "read-only, because a copy may have only 1 GB: "+strings.Join(names, ", "))
-			}
+		if s.files, err = files.Open(ctx); err != nil {
+			return err
+		}
+		s.Say("files", describeFiles(s.files.NoOverlay))
+		if names := s.files.ReadOnly; names != nil {
+			s.Say("files", "read-only, because a copy may have only 1 GB: "+strings.Join(names, ", "))
 		}
 		if err := cmp.Or(s.network.Logins.Check(s.ctx), s.renewBroker(ctx, nil)); err != nil {
 			return err
@@ -141,10 +141,13 @@ func (s *Sandbox) openNetwork() (err error) {
 			}
 		},
 	}
-	if s.Test.InContainer() {
-		c.Neighbour = s.hosts.has
-		c.Refused = func(address, _ string) {
-			s.notes.refuse(address, "add --mock "+address+", or a service that the tested one depends on")
+	if in := project.InsideOf(s.ctx); in != nil {
+		c.Reached = s.Test.Neighbours
+		c.Refused = func(address, advice string) {
+			if host, _, err := net.SplitHostPort(address); err == nil && !in.Knows(s.ctx, host) {
+				advice = "add --mock " + address + ", or a service that the tested one depends on"
+			}
+			s.notes.refuse(address, advice)
 		}
 	}
 	for _, text := range s.Test.Servers {
@@ -208,6 +211,9 @@ func (s *Sandbox) prepareDatabases() error {
 // Clock returns the clock of the servers, which the programs must share. Restore replaces it.
 func (s *Sandbox) Clock() *tracer.Clock { return s.clock.Load() }
 
+// Immovable returns why a clock of the sandbox could not be moved, or nil.
+func (s *Sandbox) Immovable() error { return cmp.Or(s.immovable, s.Clock().Err()) }
+
 // Env returns the variables that the programs need for the servers. The user has set none of them.
 func (s *Sandbox) Env() (env []string) {
 	for _, c := range s.commands {
@@ -257,7 +263,7 @@ func (s *Sandbox) Holds(target string) (inside, copied bool) {
 	if server := s.network.Server(target); server != nil {
 		return true, server.Copied()
 	}
-	mayBeReached := len(s.Test.Reach) > 0 && !strings.HasPrefix(target, mock.Prefix) && !s.Fence.Serves(target)
+	mayBeReached := s.Test.Reaches() && !strings.HasPrefix(target, mock.Prefix) && !s.Fence.Serves(target)
 	return !mayBeReached, false
 }
 

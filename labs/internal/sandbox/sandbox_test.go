@@ -234,3 +234,14 @@ func TestSetupDoesNotWaitLongForAProgramThatNeverLogsIn(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestASandboxRemembersAClockThatCouldNotBeMoved(t *testing.T) {
+	w := openWorld(t, configOf(labs.Test{}))
+	saved, reason := w.save(), errors.New("a timer is out of reach")
+	must(t, w.Immovable())
+	w.Clock().Spoil(reason)
+	must(t, w.Restore(t.Context(), saved))
+	if err := w.Immovable(); !errors.Is(err, reason) {
+		t.Errorf("got %v, want %v", err, reason)
+	}
+}

@@ -55,9 +55,6 @@ func (s *Snapshot) Close() error {
 // Save takes a snapshot, which the caller must close. No program may be running, because the servers start anew.
 // With a server that is no database, Save ends with a Restore.
 func (s *Sandbox) Save(ctx context.Context) (_ *Snapshot, err error) {
-	if s.files == nil {
-		return nil, fmt.Errorf("take a snapshot of containers: %w", errors.ErrUnsupported)
-	}
 	ctx = connect.Through(ctx, nil)
 	saved := &Snapshot{ahead: s.Clock().Ahead(), book: new(mock.Book), env: s.env, filled: s.filled}
 	if saved.topology, err = s.broker.journal.save(); err != nil {
@@ -98,6 +95,7 @@ func (s *Sandbox) Restore(ctx context.Context, from *Snapshot) (err error) {
 	s.setup.Stop()
 	stopCommands(s.commands)
 	s.closeLaunchers(len(s.launchers) - 1)
+	s.immovable = s.Immovable()
 	clock := new(tracer.Clock)
 	clock.Skip(from.ahead)
 	s.clock.Store(clock)

@@ -61,6 +61,7 @@ func (a *Tester) test(ctx context.Context, f *testFlags, flags *pflag.FlagSet, r
 	if len(f.command) == 1 && flags.ArgsLenAtDash() < 0 && f.message+f.send+f.request+f.sample == "" && IsConfig(ConfigFile) {
 		return exit.Usagef("test requires --message, --send or --request; for a test of %s, write --name %s", ConfigFile, f.command[0])
 	}
+	defer a.stopSearched()
 	if err := a.prepare(ctx, f, flags); err != nil {
 		return err
 	}

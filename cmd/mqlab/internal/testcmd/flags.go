@@ -94,7 +94,7 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.BoolVar(&f.noLines, "no-lines", false, "leave out the source lines, and the extra run that finds them")
 	s.StringVar(&f.stop, "stop", stopMain, "the `PROCESSES` that get the stop signal in production: main (Docker, Kubernetes) or group (systemd); group means --strict=workers")
 	s.BoolVar(&f.Dry, "dry", false, "only the baseline run, without faults")
-	s.StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; to select the product: pulsar=native (default: $MQLAB_BROKER, or auto, which means simulated, except with --compose or --image)")
+	s.StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; to select the product: pulsar=native (default: $MQLAB_BROKER, or auto, which means simulated)")
 	s.StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")
 	s.DurationVar(&f.timeout, "timeout", 0, "how long to wait for the program to start or to finish the next message (default 70s)")
 	s.StringVar(&f.compose, "compose", "", "test `SERVICE` of the compose file; --probe, --seed, --send and --request run in its container")

@@ -43,6 +43,7 @@ func (a *Tester) initCommand() *cobra.Command {
 			return fmt.Errorf("write %s: the file exists; edit it, or delete it and run init again", ConfigFile)
 		}
 		if c.Flags().NFlag()+len(command) > 0 {
+			defer a.stopSearched()
 			if err := a.learn(ctx, &f, flags); err != nil {
 				return err
 			}

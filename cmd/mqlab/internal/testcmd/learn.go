@@ -3,8 +3,9 @@ package testcmd
 import (
 	"cmp"
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
-	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
@@ -28,6 +30,8 @@ type learner struct {
 	test  *testFlags
 	flags *pflag.FlagSet // bound to test
 	added []string       // flags and their values in turn
+	// settings are those of a service in a container, once it has started.
+	settings []string
 }
 
 // learn completes the flags of a test: the broker, and the queue or the topic.
@@ -37,8 +41,8 @@ func (a *Tester) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) 
 	}
 	l := &learner{Tester: a, test: f, flags: flags}
 	hasSource, hasMessage := f.queue+f.topic+f.request != "" || f.jobs(), (f.message+f.sample == "") != (f.send == "")
-	isLocal := f.compose+f.image == "" && len(f.command) > 0
-	if incomplete := !hasSource || f.lacksGroup(); incomplete && hasMessage && isLocal {
+	canStart := f.compose+f.image != "" || len(f.command) > 0
+	if incomplete := !hasSource || f.lacksGroup(); incomplete && hasMessage && canStart {
 		err = l.findSource(ctx)
 	}
 	if err == nil && l.added != nil {
@@ -49,9 +53,17 @@ func (a *Tester) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) 
 
 func (f *testFlags) lacksGroup() bool { return f.topic != "" && f.group == "" }
 
-// Note hides the secrets in a line of the survey, which may quote the program.
-func (l *learner) Note(format string, args ...any) {
-	l.Tester.Note("%s", filterOf(l.sketch()).Hide(fmt.Sprintf(format, args...)))
+func (l *learner) filter() *secret.Filter { return filterOf(l.sketch(), l.settings...) }
+
+// remark hides the secrets in a line of the search, which may quote the program.
+func (l *learner) remark(r Remark) {
+	line := l.filter().Hide(r.Text)
+	if !r.OfSandbox {
+		l.Note("%s", line)
+		return
+	}
+	l.noteSandbox(line)
+	l.surveyed.Store(line, true)
 }
 
 // set adds flags with their values.
@@ -76,6 +88,7 @@ func (l *learner) sketch() *labs.Lab {
 	f := l.test
 	test := &labs.Test{Command: f.command, Env: f.env, Servers: f.servers, Setup: f.setup, Mocks: f.mocks, Create: f.create}
 	test.Copies, test.Reach = f.copies, f.reach
+	test.Compose, test.ComposeFile, test.Image = f.compose, f.composeFile, f.image
 	return &labs.Lab{Scenario: labs.Scenario{Test: test}}
 }
 
@@ -85,9 +98,16 @@ func (l *learner) findSource(ctx context.Context) error {
 		return err
 	}
 	l.Status("looking for the program's queue or topic")
-	var found survey.Found
-	d, err := l.survey(ctx, func(p survey.Program, d brokers.Driver, at brokers.Address, protocol wire.Protocol) (err error) {
-		found, err = p.Subscriptions(ctx, d, at, protocol)
+	var r searchResult
+	err := l.withSearch(ctx, func(ctx context.Context, s search) (err error) {
+		if s.Test.InContainer() {
+			r, err = l.searchInContainer(ctx, s)
+		} else {
+			r = s.subscriptions(ctx)
+		}
+		if r.Failure != "" {
+			return errors.New(r.Failure)
+		}
 		return err
 	})
 	l.Status("")
@@ -95,14 +115,15 @@ func (l *learner) findSource(ctx context.Context) error {
 		l.Say("For the worker of a job queue, add --server, as in --server redis.")
 	}
 	if err != nil {
-		return exit.EnvironmentError(filterOf(l.sketch()).HideError(fmt.Errorf("find the program's queue or topic: %w", err)))
+		return exit.EnvironmentError(l.filter().HideError(fmt.Errorf("find the program's queue or topic: %w", err)))
 	}
+	d, _ := products.Registry().Driver(r.Product) // the search has used it
 	if !l.test.names(d) && d != defaultFor(d) {
 		if err := l.set("--broker", d.Name()+"="+l.provider(d)); err != nil {
 			return err
 		}
 	}
-	return l.choose(d, found)
+	return l.choose(d, r.found())
 }
 
 // choose sets the flags for the program's only subscription, or prints a command for each.
@@ -178,68 +199,56 @@ func flagsOf(d brokers.Driver, s wire.Subscription) []string {
 	return []string{"--topic", s.To, "--group", s.By}
 }
 
-type surveyRun func(survey.Program, brokers.Driver, brokers.Address, wire.Protocol) error
-
-// survey runs the program on a private broker of the kind that the test will get.
-func (l *learner) survey(ctx context.Context, run surveyRun) (d brokers.Driver, err error) {
+// withSearch calls use with the search for the program, whose broker is of the kind that the test will get.
+func (l *learner) withSearch(ctx context.Context, use func(context.Context, search) error) error {
 	lab, err := l.sketch().Expanded(os.LookupEnv)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	o, err := l.Opener()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer l.close(o)
-	p := survey.Program{Test: lab.Scenario.Test, Patience: cmp.Or(l.test.timeout, timing.DefaultPatience)}
-	p.State, p.Disposable, p.MoreProbes = o.State, l.test.disposable, l.test.probes
-	p.Message, _ = l.test.bodyOf(l.test.message) // checkEarly has read the file
-	p.Console = l
-	world := &survey.World{Login: cmp.Or(l.test.login, os.Getenv(products.EnvLogin)), Note: l.noteSurvey}
-	defer func() { l.Mention(world.Stop()) }()
-	if err = world.Start(ctx, &p); err == nil {
-		d, err = l.product(ctx, &p, world)
+	ctx, done := l.withImages(ctx, o)
+	defer done()
+	f := l.test
+	s := search{Test: lab.Scenario.Test, Login: cmp.Or(f.login, os.Getenv(products.EnvLogin)), Patience: cmp.Or(f.timeout, timing.DefaultPatience)}
+	s.Test.Disposable, s.Test.MoreProbes, s.state, s.note = f.disposable, f.probes, o.State, l.remark
+	s.Message, _ = f.bodyOf(f.message) // checkEarly has read the file
+	for _, d := range products.Drivers() {
+		if s.Product == "" && (f.names(d) || f.recordedOn(d)) {
+			s.Product = d.Name()
+		}
 	}
-	if err != nil {
-		return nil, err
+	silent := *o
+	silent.Note = nil
+	choices, _ := compose.ParseChoices(products.Registry(), f.broker) // checkEarly has reported any error
+	s.open = func(ctx context.Context, product string) (brokers.Control, error) {
+		return silent.OpenForTest(ctx, product, choices, f.disposable)
 	}
-	o.Note = func(string) {}
-	choices, _ := compose.ParseChoices(products.Registry(), l.test.broker) // checkEarly has reported any error
-	broker, err := o.OpenForTest(ctx, d.Name(), choices, compose.TestNeeds{Disposable: l.test.disposable})
-	if err != nil {
-		return nil, err
-	}
-	defer func() { l.Mention(broker.Release()) }()
-	protocol := *products.ProtocolOf(d.Name())
-	protocol.Login = cmp.Or(l.test.login, protocol.Login)
-	if err := world.SetUp(ctx, protocol, broker.Origin().Address.URL()); err != nil {
-		return nil, err
-	}
-	return d, run(p, d, broker.Origin().Address, protocol)
+	return use(ctx, s)
 }
 
-// product returns the product that --broker names, or else the product that the set-up or the program looks for.
-// It clears a set-up that has finished without a broker.
-func (l *learner) product(ctx context.Context, p *survey.Program, world *survey.World) (brokers.Driver, error) {
-	if i := slices.IndexFunc(products.Drivers(), l.test.names); i >= 0 {
-		return products.Drivers()[i], nil
+// searchInContainer starts the service, and leaves it running for the test.
+func (l *learner) searchInContainer(ctx context.Context, s search) (r searchResult, err error) {
+	var candidates []string
+	for _, d := range products.Drivers() {
+		if s.Product == "" || s.Product == d.Name() {
+			candidates = append(candidates, d.Name())
+		}
 	}
-	if i := slices.IndexFunc(products.Drivers(), l.test.recordedOn); i >= 0 {
-		return products.Drivers()[i], nil
-	}
-	if strings.Contains(strings.Join(slices.Concat(p.Env, p.Command, []string{p.Setup}), " "), "${broker.url}") {
-		return products.Drivers()[0], nil // the address has the scheme of a product, so the program cannot choose
-	}
-	none := *products.ProtocolOf(brokers.NoProduct)
-	err := world.SetUp(ctx, none, &url.URL{})
-	if proxy := p.Fence.Broker; proxy != nil && proxy.Sought() != 0 {
-		l.Mention(world.Stop()) // the set-up runs again, and a migration may need empty servers
-		return products.At(proxy.Sought()), world.Start(ctx, p)
-	}
+	service, err := l.startService(ctx, s.Test, candidates...)
 	if err != nil {
-		return nil, err
+		return r, err
 	}
-	p.Setup = ""
-	port, err := p.Product(ctx, none)
-	return products.At(port), err
+	l.searched.Store(service)
+	l.settings = service.Settings()
+	host := &Host{note: s.note, open: func(product string) (brokers.Control, error) { return s.open(ctx, product) }}
+	v, err := service.visit(ctx, greeting{Build: l.Build, Searches: true}, host)
+	if err != nil {
+		return r, err
+	}
+	err = errors.Join(json.NewEncoder(v).Encode(s), json.NewDecoder(v).Decode(&r))
+	return r, errors.Join(cmp.Or(ctx.Err(), err), v.leave())
 }

@@ -1,12 +1,16 @@
 package testcmd
 
 import (
+	"strings"
+
+	"github.com/mqlab/mqlab/compose/container"
 	"github.com/mqlab/mqlab/gate/mock"
 )
 
 // adviseOnMocks prints a mapping for each request without an answer. The default answer matters only if it was not enough.
 func (a *Tester) adviseOnMocks(misses []mock.Miss, failed bool) {
 	for _, m := range misses {
+		m.File = strings.TrimPrefix(m.File, container.HostFiles)
 		switch {
 		case m.File != "":
 			a.Note("  %s has no answer for %s %s, and gave a 404; fill in this mapping, and add it to %s:", m.Service, m.Method, m.Path, m.File)

@@ -138,13 +138,14 @@ func (a *Tester) record(ctx context.Context, f *recordFlags) (err error) {
 	r := &recording{Console: a.Console, flags: f, filter: filterOf(l.sketch()), file: samples.File{Broker: f.test.driver.Name()}}
 	if f.address.IsZero() {
 		r.full = func() { a.Say("that is enough; mqlab waits for the end of the command, or for Ctrl-C") }
-		_, err = l.survey(ctx, func(p survey.Program, d brokers.Driver, at brokers.Address, protocol wire.Protocol) error {
+		take := func(ctx context.Context, p survey.Program, d brokers.Driver, at brokers.Address, protocol wire.Protocol) error {
 			wrote, err := p.Record(ctx, d, at, protocol, survey.Recording{Take: r.take})
 			if wrote {
 				r.file.Producer = &labs.SampleProducer{Command: f.test.command, Env: f.test.env, Folder: folderFrom(f.output)}
 			}
 			return err
-		})
+		}
+		err = l.withSearch(ctx, func(ctx context.Context, s search) error { return s.run(ctx, take) })
 	} else {
 		r.full = stop
 		err = a.listen(ctx, f, r.take)

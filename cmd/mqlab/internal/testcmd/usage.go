@@ -62,7 +62,7 @@ that every message is handled exactly once. It finds the program's broker and qu
 
 The program runs in a sandbox: it gets private copies of its PostgreSQL, MySQL, MongoDB, Redis and
 files, and can reach no other server. Each fault is compared with a run of the same messages without
-it. With --compose or --image it is not, so the best verdict there is PASSED.
+it.
 
 Without a message or a command, test runs the tests in ` + ConfigFile + `; see mqlab init.`
 
@@ -85,7 +85,7 @@ const testExamples = `  mqlab test --message '{"order_id": "order-{n}", "amount"
     --broker rabbitmq=auto -- python3 app.py
   mqlab test --server redis --send 'node add-job.js {n}' -- node worker.js`
 
-const moreTestExamples = `  mqlab test --queue payments --message 'order-{n}' --probe 'exec: cat /data/done' --compose worker
+const moreTestExamples = `  mqlab test --message 'order-{n}' --compose worker
   mqlab test --shard 1/4 --json shard-1.json
   mqlab test --fail-fast --budget 2m
   mqlab test --split 1/3 --json part-1.json`

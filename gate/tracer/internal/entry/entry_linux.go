@@ -31,8 +31,11 @@ func init() {
 	}
 }
 
-// Admit sends the child its seccomp filter. The child then starts the program.
-func Admit(child io.Writer, filter []unix.SockFilter) error {
+// Admit sends the child its role and its seccomp filter. The child then starts the program.
+func Admit(child io.Writer, r Role, filter []unix.SockFilter) error {
+	if err := r.write(child); err != nil {
+		return err
+	}
 	if _, err := fmt.Fprintln(child, len(filter)); err != nil {
 		return err
 	}
@@ -58,11 +61,18 @@ func enter(args []string) {
 	unix.CloseOnExec(3)
 	parent := os.NewFile(3, "parent")
 	_, _ = fmt.Fprintln(parent, unix.Gettid())
-	filter, err := awaitFilter(parent)
+	role, err := readRole(parent)
 	if err != nil {
 		return // the parent has ended or may not trace
 	}
+	filter, err := awaitFilter(parent)
+	if err != nil {
+		return
+	}
 	step, err := "filter", install(filter)
+	if err == nil {
+		step, err = "role", role.assume()
+	}
 	if err == nil {
 		step, err = "exec", syscall.Exec(args[0], args[1:], strings.FieldsFunc(string(env), func(r rune) bool { return r == 0 }))
 	}

@@ -26,6 +26,7 @@ type Tree struct {
 	Roots []string // further folders to search
 	// Foreign is set if the stacks come from a container, whose paths mean nothing here.
 	Foreign bool
+	Origins []string            // the folders from which that container has its files; the first counts most
 	Hide    func(string) string // replaces secrets
 
 	byName map[string][]string
@@ -43,7 +44,7 @@ func (t *Tree) Quote(ctx context.Context, sites []history.Site) {
 		for i, f := range site.Frames {
 			var lines []string
 			if f.Line > 0 {
-				file := t.find(ctx, f.File)
+				file := t.find(ctx, f)
 				lines = readLines(file)
 				site.Frames[i] = t.quote(f, file, lines)
 			}
@@ -57,15 +58,17 @@ func (t *Tree) Quote(ctx context.Context, sites []history.Site) {
 	}
 }
 
-func (t *Tree) quote(f moment.Frame, file string, lines []string) moment.Frame {
-	if f.Line > len(lines) {
-		return f
-	}
+func (t *Tree) frame(f moment.Frame, file string, lines []string) moment.Frame {
 	quoted := moment.Frame{File: file, Line: f.Line, Function: f.Function, First: max(1, f.Line-around)}
 	quoted.Code = t.excerpt(lines[:min(len(lines), f.Line+around)], quoted.First-1)
-	if f.Code != nil && f.Text() != quoted.Text() { // the container has another version
+	return quoted
+}
+
+func (t *Tree) quote(f moment.Frame, file string, lines []string) moment.Frame {
+	if t.differs(f, lines) {
 		return f
 	}
+	quoted := t.frame(f, file, lines)
 	if relative, err := filepath.Rel(t.Dir, file); err == nil && filepath.IsLocal(relative) {
 		quoted.File = relative
 	}
@@ -97,18 +100,33 @@ func readLines(file string) []string {
 	return strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
 }
 
-// find returns the path of a file on this machine, or "".
-func (t *Tree) find(ctx context.Context, file string) string {
-	if _, err := os.Stat(file); err == nil && filepath.IsAbs(file) && !t.Foreign {
-		return file
+// find returns the path of a frame's file on this machine, or "".
+func (t *Tree) find(ctx context.Context, f moment.Frame) string {
+	if _, err := os.Stat(f.File); err == nil && filepath.IsAbs(f.File) && !t.Foreign {
+		return f.File
 	}
 	if t.byName == nil {
 		t.byName = map[string][]string{}
-		for _, root := range append([]string{t.Dir}, t.Roots...) {
+		for _, root := range slices.Concat([]string{t.Dir}, t.Roots, t.Origins) {
 			t.index(ctx, root)
 		}
 	}
-	return closest(file, t.byName[filepath.Base(file)])
+	candidates := t.byName[filepath.Base(f.File)]
+	for _, origin := range t.Origins { // several services may have a file of the same name
+		isForeign := func(file string) bool {
+			isInside := file == origin || strings.HasPrefix(file, origin+"/")
+			return !isInside || t.differs(f, readLines(file))
+		}
+		if file := closest(f.File, slices.DeleteFunc(slices.Clone(candidates), isForeign)); file != "" {
+			return file
+		}
+	}
+	return closest(f.File, candidates)
+}
+
+// differs reports whether a file lacks the line that the container has shown for a frame.
+func (t *Tree) differs(f moment.Frame, lines []string) bool {
+	return f.Line > len(lines) || f.Code != nil && f.Text() != t.frame(f, "", lines).Text()
 }
 
 func (t *Tree) index(ctx context.Context, root string) {
@@ -121,7 +139,7 @@ func (t *Tree) index(ctx context.Context, root string) {
 		switch name := filepath.Base(path); {
 		case visited > mostFiles, ctx.Err() != nil, root == "/":
 			return fs.SkipAll
-		case err != nil, path == root:
+		case err != nil, path == root && entry.IsDir():
 		case entry.IsDir() && (name[0] == '.' || slices.Contains(foreign, name)):
 			return fs.SkipDir
 		case entry.Type().IsRegular() && !slices.Contains(t.byName[name], path):

@@ -72,7 +72,7 @@ func TestMongoPasswordInVariables(t *testing.T) {
 	} {
 		server := mongodb{new(Server)}
 		server.Logins = &Logins{Variables: []string{variable}}
-		if got := server.passwordOf("shop"); got != want {
+		if got := server.passwordOf(t.Context(), "shop"); got != want {
 			t.Errorf("%s gives the password %q, want %q", variable, got, want)
 		}
 	}

@@ -1,6 +1,7 @@
 package database
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -10,8 +11,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/project"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/child"
 )
 
 // Kinds lists the kinds of servers.
@@ -52,21 +56,42 @@ func (v Version) String() string {
 
 func (v Version) number() int { return 100*v.Major + v.Minor }
 
-// Installation is a server on this machine.
+// Installation is a server on this machine, or in the image of a service.
 type Installation struct {
 	Version
 	Program string
+
+	root    string // of that image, or empty
+	service string
 }
 
 // Installed returns the servers of a kind, beginning with those in the PATH.
-func Installed(ctx context.Context, kind labs.ProbeKind) (found []Installation) {
+func Installed(ctx context.Context, kind labs.ProbeKind) []Installation {
+	return Installation{}.search(ctx, kind)
+}
+
+// search returns the servers of a kind that lie in the same root as an installation.
+func (i Installation) search(ctx context.Context, kind labs.ProbeKind) (found []Installation) {
+	for _, i.Program = range i.programs(kind) {
+		c := exec.CommandContext(ctx, i.Program, "--version")
+		c.Dir, c.Env, c.SysProcAttr = "/", i.searchPaths(), child.Attributes(i.files())
+		if said, err := c.Output(); err == nil {
+			i.Version = parseVersion(strings.TrimPrefix(string(said), i.Program))
+			found = append(found, i)
+		}
+	}
+	return found
+}
+
+// programs is search for the executables alone.
+func (i Installation) programs(kind labs.ProbeKind) (found []string) {
 	names := map[labs.ProbeKind][]string{
 		labs.ProbePostgres: {"postgres"}, labs.ProbeMySQL: {"mysqld", "mariadbd"},
 		labs.ProbeMongo: {"mongod"}, labs.ProbeRedis: {"redis-server", "valkey-server"},
 	}[kind]
-	dirs := filepath.SplitList(os.Getenv("PATH"))
-	for _, pattern := range []string{"/usr/lib/postgresql/*/bin", "/usr/pgsql-*/bin", "/usr/sbin", "/usr/libexec"} {
-		matches, _ := filepath.Glob(pattern) // the pattern is valid
+	view, dirs := i.files(), filepath.SplitList(i.variable("PATH"))
+	for _, pattern := range []string{"/usr/lib/postgresql/*/bin", "/usr/pgsql-*/bin", "/usr/sbin", "/usr/libexec", "/usr/bin"} {
+		matches := view.Glob(pattern)
 		slices.Reverse(matches)
 		dirs = append(dirs, matches...)
 	}
@@ -74,17 +99,29 @@ func Installed(ctx context.Context, kind labs.ProbeKind) (found []Installation) 
 	for _, dir := range append(dirs, filepath.Join(cacheOf(kind), "bin")) {
 		for _, name := range names {
 			program := filepath.Join(dir, name)
-			file, err := filepath.EvalSymlinks(program)
-			if err != nil || seen[file] || !filepath.IsAbs(dir) {
-				continue
-			}
-			seen[file] = true
-			if said, err := exec.CommandContext(ctx, program, "--version").Output(); err == nil {
-				found = append(found, Installation{parseVersion(strings.TrimPrefix(string(said), program)), program})
+			file := view.Path(program)
+			if _, err := exec.LookPath(file); err == nil && !seen[file] && filepath.IsAbs(dir) {
+				seen[file], found = true, append(found, program)
 			}
 		}
 	}
 	return found
+}
+
+func (i Installation) files() confine.View { return confine.View{Root: i.root, Dir: "/"} }
+
+func (i Installation) variable(name string) string {
+	if i.root == "" {
+		return os.Getenv(name)
+	}
+	variables, _ := os.ReadFile(filepath.Dir(i.root) + "/environ") // the usual folders are searched anyway
+	return project.Service{Variables: strings.Split(string(variables), "\x00")}.Variable(name)
+}
+
+// searchPaths returns the variables by which the server finds its programs and its libraries.
+func (i Installation) searchPaths() []string {
+	const usual = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+	return []string{"PATH=" + cmp.Or(i.variable("PATH"), usual), "LD_LIBRARY_PATH=" + i.variable("LD_LIBRARY_PATH")}
 }
 
 // cacheOf returns the folder for a server that the system's packages lack.
@@ -151,10 +188,11 @@ func InstallCommand(kind labs.ProbeKind, v Version) string {
 
 // tool returns the first of some programs that belongs to the installation, or else the last name, for the PATH.
 func (i Installation) tool(names ...string) string {
-	file, _ := filepath.EvalSymlinks(i.Program) // Installed has followed it
+	file := i.files().Resolve(i.Program)
 	for _, name := range names {
 		for _, dir := range []string{"..", "../../bin", "../../scripts"} {
-			if path, err := exec.LookPath(filepath.Join(file, dir, name)); err == nil {
+			path := filepath.Join(file, dir, name)
+			if _, err := exec.LookPath(i.files().Path(path)); err == nil {
 				return path
 			}
 		}

@@ -119,7 +119,7 @@ func (m mongodb) admit(ctx context.Context, a Account) error {
 var mongoPassword = lazy.Regexp(`(?i)^\w*MONGO\w*` + secretname.Password + `=(.+)`)
 
 // passwordOf returns the password that a user probably has, or "".
-func (m mongodb) passwordOf(user string) (password string) {
+func (m mongodb) passwordOf(ctx context.Context, user string) (password string) {
 	if given, found := strings.CutPrefix(m.Logins.Login, user+":"); found {
 		return given
 	}
@@ -129,6 +129,12 @@ func (m mongodb) passwordOf(user string) (password string) {
 				return a.Password
 			}
 		}
+	}
+	if password != "" {
+		return password
+	}
+	if logins := m.projectLogins(ctx, user); logins != nil && logins[0].User == user {
+		return logins[0].Password
 	}
 	for _, variable := range slices.Backward(m.Logins.Variables) {
 		if found := mongoPassword().FindStringSubmatch(variable); found != nil {

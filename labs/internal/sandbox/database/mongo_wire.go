@@ -39,7 +39,7 @@ func (m mongodb) requests(ctx context.Context, c *Client, server io.Writer) erro
 		}
 		command, _ := bodyOf(message)
 		if realm, user := userIn(command); user != "" && realm != "$external" {
-			a = Account{User: user, Realm: realm, Password: m.passwordOf(user)}
+			a = Account{User: user, Realm: realm, Password: m.passwordOf(ctx, user)}
 		}
 		if a.Database, _ = command.Lookup("$db").StringValueOK(); isMongoOwn(a.Database) {
 			a.Database = ""

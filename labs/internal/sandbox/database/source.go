@@ -127,9 +127,19 @@ func (s *Server) sourceOf(ctx context.Context, a Account) (from source, err erro
 	for _, way := range ways {
 		for _, password := range way.Passwords {
 			from = s.localSource(way, a, password)
-			if from, err = s.weigh(ctx, from); err == nil || errors.Is(err, errAbsent) || errors.Is(err, errTooLarge) {
+			if from, err = s.weigh(ctx, from); admits(err) {
 				return from, err
 			}
+		}
+	}
+	for _, l := range s.projectLogins(ctx, a.User) {
+		way := urlAt(s.Kind, s.Original)
+		if l.User != "" {
+			way.User = url.User(l.User)
+		}
+		other := s.localSource(login.Database{Address: way.String()}, Account{User: l.User, Database: a.Database, Realm: "admin"}, l.Password)
+		if other, err := s.weigh(ctx, other); admits(err) {
+			return other, err
 		}
 	}
 	example := sourceAt(URL{urlAt(s.Kind, s.Original), s.Kind}, a.Database)
@@ -142,6 +152,11 @@ func (s *Server) sourceOf(ctx context.Context, a Account) (from source, err erro
 	}
 	return from, fmt.Errorf("a server answers there, and mqlab cannot log in to copy it; add --copy '%s' with a login that works, "+
 		"or start empty with --server %s: %w", example, s.Kind, err)
+}
+
+// admits takes the error of a measurement, and reports whether its login has worked.
+func admits(err error) bool {
+	return err == nil || errors.Is(err, errAbsent) || errors.Is(err, errTooLarge)
 }
 
 // refusesLogin takes the error of a measurement, which begins with a login.
@@ -197,7 +212,7 @@ func (s *Server) localSource(way login.Database, a Account, password string) sou
 	if s.Kind == labs.ProbeMongo {
 		options.Set("directConnection", "true")
 	}
-	if a.Realm != "" && at.User.Username() == a.User {
+	if s.Kind == labs.ProbeMongo && a.Realm != "" && at.User.Username() == a.User {
 		options.Set("authSource", a.Realm)
 	}
 	at.Path, at.RawQuery = "/"+a.Database, options.Encode()

@@ -51,7 +51,7 @@ func (f *Files) suspects(add func(path string, whole bool)) {
 		upper := f.overlay.layer(dir).Upper
 		_ = filepath.WalkDir(upper, func(path string, e fs.DirEntry, err error) error { // the function returns no error
 			if err == nil {
-				add(strings.TrimPrefix(dir+path[len(upper):], f.working+"/"), !e.IsDir() || folder.Opaque(path))
+				add(strings.TrimPrefix(filepath.Join(dir, path[len(upper):]), f.working+"/"), !e.IsDir() || folder.Opaque(path))
 			}
 			return nil
 		})

@@ -32,6 +32,9 @@ func (f *Files) copyWorkingFolder(ctx context.Context) (folder.Pairs, error) {
 	if err = cmp.Or(err, tempdir.Remove(f.temporary()), os.Mkdir(f.temporary(), 0o700), os.MkdirAll(dir, 0o700)); err != nil {
 		return nil, err
 	}
+	if err := cmp.Or(f.account.Give(f.temporary()), f.account.Give(filepath.Dir(dir))); err != nil {
+		return nil, err
+	}
 	return folder.Mirror(ctx, f.working, dir, f.pairs, f.linked)
 }
 

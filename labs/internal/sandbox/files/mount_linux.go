@@ -9,11 +9,13 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"syscall"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/labs/internal/sandbox/folder"
 )
 
 // mounter is the name under which mqlab's executable mounts the layers. Only a new process can get a user namespace.
@@ -23,6 +25,9 @@ const mounter = "mqlab-mounter"
 type order struct {
 	Layers   []layer
 	Rootless bool
+	Root     *root  // nil if the layers cover their folders in place
+	Stage    string // the folder in which that root is put together
+	Fresh    bool   // the layers have no writes yet
 }
 
 type outcome struct {
@@ -49,7 +54,7 @@ func init() {
 }
 
 // enter creates the namespace, and keeps it in place of an earlier one.
-func (o *overlay) enter(ctx context.Context, layers []layer) (map[string]string, error) {
+func (o *overlay) enter(ctx context.Context, layers []layer, fresh bool) (map[string]string, error) {
 	c, rootless := exec.CommandContext(ctx, "/proc/self/exe"), os.Geteuid() != 0
 	c.Args, c.SysProcAttr = []string{mounter}, &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWNS, Setpgid: true}
 	if a := c.SysProcAttr; rootless {
@@ -68,7 +73,8 @@ func (o *overlay) enter(ctx context.Context, layers []layer) (map[string]string,
 	}
 	defer func() { _, _ = in.Close(), wait() }() // the outcome has the errors
 	var result outcome
-	if err := cmp.Or(json.NewEncoder(in).Encode(order{layers, rootless}), json.NewDecoder(out).Decode(&result)); err != nil {
+	wish := order{Layers: layers, Rootless: rootless, Root: o.newRoot, Stage: filepath.Join(o.dir, "root"), Fresh: fresh}
+	if err := cmp.Or(json.NewEncoder(in).Encode(wish), json.NewDecoder(out).Decode(&result)); err != nil {
 		return nil, fmt.Errorf("mount the overlay: %w", cmp.Or(ctx.Err(), err))
 	}
 	if result.Error != "" {
@@ -95,23 +101,32 @@ func (o order) carryOut(failures map[string]string) error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return fmt.Errorf("make the mounts private: %w", err)
 	}
-	var options []string // before any folder is covered
+	options := map[string]string{} // before any folder is covered
 	for _, l := range o.Layers {
 		// Without volatile, the end of the overlay would wait for the whole disk.
 		text := fmt.Sprintf("lowerdir=%s,upperdir=%s,workdir=%s,volatile,index=off", pin(l.Lower), pin(l.Upper), pin(l.Work))
-		if o.Rootless {
-			options = append(options, text+",userxattr")
+		if o.Rootless || folder.InUserNamespace() {
+			options[l.Lower] = text + ",userxattr"
 		} else {
-			options = append(options, text+",metacopy=off,redirect_dir=off")
+			options[l.Lower] = text + ",metacopy=off,redirect_dir=off"
 		}
 	}
 	writable := []string{"/proc"}
-	for i, l := range o.Layers {
-		if err := unix.Mount("overlay", l.Lower, "overlay", 0, options[i]); err != nil {
-			failures[l.Lower] = "the kernel refuses the mount: " + err.Error()
-		} else {
-			writable = append(writable, l.Lower)
+	cover := func(dir, at string) {
+		if err := unix.Mount("overlay", at, "overlay", 0, options[dir]); err != nil {
+			failures[dir] = "the kernel refuses the mount: " + err.Error()
+		} else if staysReadOnly := dir == "/" && o.Root != nil && o.Root.ReadOnly; !staysReadOnly {
+			writable = append(writable, dir)
 		}
+	}
+	if o.Root == nil {
+		for _, l := range o.Layers {
+			cover(l.Lower, l.Lower)
+		}
+	} else if err := o.enterRoot(cover); err != nil {
+		return err
+	} else {
+		writable = append(writable, o.Root.Files...)
 	}
 	err := unix.MountSetattr(unix.AT_FDCWD, "/", unix.AT_RECURSIVE, &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY})
 	for _, dir := range writable {

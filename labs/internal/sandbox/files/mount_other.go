@@ -7,6 +7,6 @@ import (
 	"errors"
 )
 
-func (*overlay) enter(context.Context, []layer) (map[string]string, error) {
+func (*overlay) enter(context.Context, []layer, bool) (map[string]string, error) {
 	return nil, errors.New("an overlay needs Linux")
 }

@@ -19,6 +19,7 @@ import (
 // the namespace. It ends when its descriptors close, so a killed mqlab leaves no mount.
 type overlay struct {
 	layers          []string // the covered folders
+	newRoot         *root    // nil outside a container
 	dir             string   // has the upper and the work folders
 	root, namespace *os.File
 }
@@ -52,7 +53,11 @@ func newOverlay(ctx context.Context, parent, working string) (*overlay, error) {
 	return o, nil
 }
 
+// covers is true for what a container has read-only, because such a write fails in production too.
 func (o *overlay) covers(path string) bool {
+	if o.newRoot != nil {
+		return !ofKernel(path)
+	}
 	return slices.ContainsFunc(o.layers, func(dir string) bool { return confine.Within(path, dir) })
 }
 
@@ -93,7 +98,7 @@ func (o *overlay) mount(ctx context.Context, parent string, from *overlay) (pair
 	if err != nil {
 		return nil, nil, fmt.Errorf("prepare the overlay: %w", err)
 	}
-	failures, err = o.enter(ctx, layers)
+	failures, err = o.enter(ctx, layers, from == nil)
 	return pairs, failures, err
 }
 

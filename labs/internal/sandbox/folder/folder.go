@@ -11,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -139,8 +141,14 @@ func Opaque(dir string) bool {
 	return err == nil && value[0] == 'y'
 }
 
+// InUserNamespace reports whether root is not the machine's root, as in the container of a rootless engine.
+var InUserNamespace = sync.OnceValue(func() bool {
+	ids, err := os.ReadFile("/proc/self/uid_map")
+	return err == nil && !strings.Contains(string(ids), " 4294967295")
+})
+
 func opaqueMark() string {
-	if os.Geteuid() == 0 {
+	if os.Geteuid() == 0 && !InUserNamespace() {
 		return "trusted.overlay.opaque"
 	}
 	return "user.overlay.opaque"

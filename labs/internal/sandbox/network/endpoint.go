@@ -43,10 +43,6 @@ func (e *endpoint) listen() (err error) {
 // expect decides early, if a URL of the test or the port tells the protocol.
 func (e *endpoint) expect(address string) {
 	n := e.network
-	if _, declared := n.declared(e.port); n.Neighbour != nil && !declared { // a container has no servers to start
-		e.refused.Store(true)
-		return
-	}
 	// A client of PostgreSQL speaks at once, so it needs no hint from a variable, which may be outdated.
 	hints := slices.DeleteFunc(n.Logins.URLs(), func(u database.URL) bool { return u.Kind == labs.ProbePostgres })
 	for _, u := range slices.Concat((&database.Logins{Probes: n.Logins.Probes}).URLs(), hints) {

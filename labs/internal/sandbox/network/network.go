@@ -18,6 +18,7 @@ import (
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/decrypt"
+	"github.com/mqlab/mqlab/internal/project"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/registry"
@@ -30,8 +31,8 @@ type Config struct {
 	Declared []labs.Server // the databases of --server, which take all hosts on their ports
 	Registry string        // the URL of the schema registry to copy; may be empty
 	Clock    func() *tracer.Clock
-	// Neighbour reports whether an address is private already, as another container of the test is. It may be nil.
-	Neighbour func(address string) bool
+	// Reached names the neighbours of a container that have no database, and so get their connections.
+	Reached []string
 
 	// These functions are called from any goroutine.
 
@@ -75,8 +76,7 @@ func New(ctx context.Context, c Config) (n *Network, err error) {
 
 // Route implements launch.Sandbox.
 func (n *Network) Route(address string, port uint16) tracer.Route {
-	_, declared := n.declared(port)
-	if database.IsPrivateSocket(address) || !declared && n.Neighbour != nil && n.Neighbour(address) {
+	if database.IsPrivateSocket(address) || n.reaches(address, port) {
 		return tracer.Route{}
 	}
 	if n.find(address) == nil && needsNoMention(address) {
@@ -102,6 +102,27 @@ func (n *Network) Route(address string, port uint16) tracer.Route {
 	return tracer.Route{To: e.listener.Addr().(*net.TCPAddr).AddrPort(), Server: target}
 }
 
+// neighbour returns the container that has an address, if mqlab runs in one too.
+func (n *Network) neighbour(address string) (project.Service, bool) {
+	if in := project.InsideOf(n.ctx); in != nil {
+		return in.Neighbour(n.ctx, address)
+	}
+	return project.Service{}, false
+}
+
+// reaches reports whether a connection goes to a neighbour. At localhost, only the port tells the services apart.
+func (n *Network) reaches(address string, port uint16) bool {
+	if _, declared := n.declared(port); declared || n.Reached == nil || n.find(address) != nil {
+		return false
+	}
+	s, found := n.neighbour(address)
+	if s.Local {
+		isUsual := func(kind labs.ProbeKind) bool { return database.UsualPort(kind) == port }
+		return !slices.ContainsFunc(database.Kinds(), isUsual)
+	}
+	return found && slices.Contains(n.Reached, s.Name)
+}
+
 func (n *Network) declared(port uint16) (labs.Server, bool) {
 	if i := slices.IndexFunc(n.Declared, func(s labs.Server) bool { return s.Port == int(port) }); i >= 0 {
 		return n.Declared[i], true
@@ -124,6 +145,9 @@ func (n *Network) endpointFor(address string, port uint16) (*endpoint, error) {
 	name, original := identity(n.ctx, address, port)
 	if _, declared := n.declared(port); declared {
 		name = local(port)
+	} else if s, found := n.neighbour(address); found && !s.Local { // a service may have several names
+		name = net.JoinHostPort(s.Name, fmt.Sprint(port))
+		original = name
 	}
 	e := n.endpoints[name]
 	if e == nil {

@@ -20,6 +20,7 @@ import (
 const (
 	archiveName = "classes.jsa"
 	nodeCache   = "node"
+	pythonCache = "python"
 	nodeHook    = "flush.cjs"
 )
 
@@ -28,6 +29,9 @@ const flush = "const { flushCompileCache } = require('module');\nif (flushCompil
 
 // Caches belongs to a test, and serves all its sandboxes. A nil value leaves every start as it is.
 type Caches struct {
+	// Bytecode gives Python a folder for all its bytecode. The usual images have none, and their users cannot write any.
+	Bytecode bool
+
 	dir    string
 	remove func() error
 
@@ -48,7 +52,7 @@ func New() (*Caches, error) {
 	dir, remove, err := tempdir.New()
 	if err == nil {
 		dir = confine.View{Dir: dir}.Resolve(dir)
-		err = os.WriteFile(filepath.Join(dir, nodeHook), []byte(flush), 0o600)
+		err = os.WriteFile(filepath.Join(dir, nodeHook), []byte(flush), 0o644)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("create a folder for the program's caches: %w", err)
@@ -120,6 +124,9 @@ func (c *Caches) Keep(ctx context.Context, from confine.View, killed bool) (desc
 		c.archived = c.archived && !killed
 		if err == nil {
 			c.cached, err = c.moveOut(ctx, from, nodeCache)
+		}
+		if err == nil && c.Bytecode {
+			c.compiled, err = c.moveOut(ctx, from, pythonCache)
 		}
 		description = c.describe()
 	})

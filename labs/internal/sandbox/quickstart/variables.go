@@ -24,6 +24,9 @@ func (c *Caches) Variables(command, env []string) []string {
 		if ownCache := position(env, "NODE_COMPILE_CACHE") >= 0; !ownCache && (c.filling || c.cached) {
 			env = append(env, "NODE_COMPILE_CACHE="+filepath.Join(c.dir, nodeCache))
 		}
+		if ownCache := position(env, "PYTHONPYCACHEPREFIX") >= 0; !ownCache && c.Bytecode && (c.filling || c.compiled) {
+			env = append(env, "PYTHONPYCACHEPREFIX="+filepath.Join(c.dir, pythonCache))
+		}
 		if !c.filling {
 			return
 		}

@@ -1,0 +1,117 @@
+package testcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/survey"
+)
+
+// search starts a program in a sandbox, before its test is complete. For a container, the host sends the exported fields.
+type search struct {
+	Test           *labs.Test
+	Product        string // empty if the program chooses it
+	Login, Message string
+	Patience       time.Duration
+
+	state string
+	open  func(ctx context.Context, product string) (brokers.Control, error)
+	note  func(Remark)
+}
+
+// searchResult is survey.Found in a form for JSON.
+type searchResult struct {
+	Product, Failure string
+	Subscriptions    []wire.Subscription
+	Routes           [][]message.Route // of each subscription
+	Created          []string
+}
+
+func (r searchResult) found() survey.Found {
+	found := survey.Found{Subscriptions: r.Subscriptions, Created: r.Created, Routes: map[wire.Subscription][]message.Route{}}
+	for i, s := range r.Subscriptions {
+		found.Routes[s] = r.Routes[i]
+	}
+	return found
+}
+
+// subscriptions runs the program until it has subscribed.
+func (s search) subscriptions(ctx context.Context) (r searchResult) {
+	err := s.run(ctx, func(ctx context.Context, p survey.Program, d brokers.Driver, at brokers.Address, protocol wire.Protocol) error {
+		found, err := p.Subscriptions(ctx, d, at, protocol)
+		r.Product, r.Subscriptions, r.Created = d.Name(), found.Subscriptions, found.Created
+		for _, s := range found.Subscriptions {
+			r.Routes = append(r.Routes, found.Routes[s])
+		}
+		return err
+	})
+	if err != nil {
+		r.Failure = err.Error()
+	}
+	return r
+}
+
+// Note is that of survey.Program.Console.
+func (s search) Note(format string, args ...any) { s.note(Remark{Text: fmt.Sprintf(format, args...)}) }
+
+type surveyRun func(context.Context, survey.Program, brokers.Driver, brokers.Address, wire.Protocol) error
+
+// run calls use with the program and a private broker.
+func (s search) run(ctx context.Context, use surveyRun) (err error) {
+	p := survey.Program{Test: s.Test, Patience: s.Patience, State: s.state, Message: s.Message, Console: s}
+	world := &survey.World{Login: s.Login, Note: func(line string) { s.note(Remark{line, true}) }}
+	defer func() { err = errors.Join(err, world.Stop()) }()
+	if err := world.Start(ctx, &p); err != nil {
+		return err
+	}
+	d, err := s.driver(ctx, &p, world)
+	if err != nil {
+		return err
+	}
+	broker, err := s.open(ctx, d.Name())
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, broker.Release()) }()
+	protocol := *products.ProtocolOf(d.Name())
+	if s.Login != "" {
+		protocol.Login = s.Login
+	}
+	if err := world.SetUp(ctx, protocol, broker.Origin().Address.URL()); err != nil {
+		return err
+	}
+	return use(ctx, p, d, broker.Origin().Address, protocol)
+}
+
+// driver returns the chosen product, or else the product that the set-up or the program looks for.
+// It clears a set-up that has finished without a broker.
+func (s search) driver(ctx context.Context, p *survey.Program, world *survey.World) (brokers.Driver, error) {
+	if s.Product != "" {
+		return products.Registry().Driver(s.Product)
+	}
+	if strings.Contains(strings.Join(slices.Concat(p.Env, p.Command, []string{p.Setup}), " "), "${broker.url}") {
+		return products.Drivers()[0], nil // the address has the scheme of a product, so the program cannot choose
+	}
+	none := *products.ProtocolOf(brokers.NoProduct)
+	err := world.SetUp(ctx, none, &url.URL{})
+	if proxy := p.Fence.Broker; proxy != nil && proxy.Sought() != 0 {
+		// The set-up runs again, and a migration may need empty servers.
+		return products.At(proxy.Sought()), errors.Join(world.Stop(), world.Start(ctx, p))
+	}
+	if err != nil {
+		return nil, err
+	}
+	p.Setup = ""
+	port, err := p.Product(ctx, none)
+	return products.At(port), err
+}
