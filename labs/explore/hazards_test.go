@@ -433,7 +433,7 @@ func TestRejectIsAConditionWithoutAProbe(t *testing.T) {
 	t.Parallel()
 	test := newTest(t, "drops-after-a-timeout")
 	test.Lab.Scenario.Test.Probe = string(labs.ProbeState)
-	test.Setup.Choice = history.Choice{Only: []string{"stall"}}
+	test.Setup.Choice = history.Choice{Only: []string{"stall"}, Assume: []history.Assumption{history.DeadLetter}}
 	expect(t, test, safe).expectReason(t, "rejected without requeue")
 }
 

@@ -84,7 +84,8 @@ func TestLogThatAProbeReadsGetsFaults(t *testing.T) {
 			t.Helper()
 			succeed(t, os.WriteFile("paid.log", nil, 0o666))
 			succeed(t, os.WriteFile("paid.sh", []byte("sort -u paid.log"), 0o666))
-			test.Lab.Scenario.Test.Probe = "exec: sh paid.sh" // does not name the file
+			test.Lab.Scenario.Test.Probe = "exec: sh paid.sh"          // does not name the file
+			test.Setup.Choice.Assume = []history.Assumption{"effects"} // the log itself may repeat a line
 			expect(t, test, c.verdict)
 		})
 	}

@@ -19,7 +19,7 @@ func delegated(t *testing.T, test *Test) *judged {
 		go func() {
 			served <- Serve(ctx, guest, test.Lab.Scenario.Test.Command, func(inside *Test) error {
 				inside.Driver, inside.Protocol, inside.Judge = test.Driver, test.Protocol, test.Judge
-				inside.Broker = test.Broker
+				inside.Broker, inside.Lab.Scenario.Test.InPlace = test.Broker, test.Lab.Scenario.Test.InPlace
 				return nil
 			})
 		}()
