@@ -98,15 +98,9 @@ func needs(service object) []string {
 // dropBroker removes the tested service's dependency on its own broker, which mqlab's broker
 // replaces. That broker still starts if another dependency needs it.
 func (p project) dropBroker(product string) (dropped bool) {
-	isBroker := func(name string) bool {
-		o, _ := p.services()[name].(object)
-		image, _ := o["image"].(string)
-		repository, _, _ := strings.Cut(path.Base(image), ":")
-		unchanged := o["command"] == nil && o["entrypoint"] == nil // a set-up job may borrow the image
-		return name == product || unchanged && strings.HasSuffix(repository, product)
-	}
+	isBroker := func(name string) bool { return p.isBroker(name, product) }
 	tested := p.service()
-	dropped = slices.ContainsFunc(needs(tested), isBroker)
+	dropped = slices.ContainsFunc(p.dependencies(), isBroker)
 	maps.DeleteFunc(child(tested, "depends_on"), func(name string, _ any) bool { return isBroker(name) })
 	if links := items(tested["links"]); links != nil {
 		tested["links"] = slices.DeleteFunc(links, func(link any) bool {
@@ -115,6 +109,14 @@ func (p project) dropBroker(product string) (dropped bool) {
 		})
 	}
 	return dropped
+}
+
+func (p project) isBroker(service, product string) bool {
+	o, _ := p.services()[service].(object)
+	image, _ := o["image"].(string)
+	repository, _, _ := strings.Cut(path.Base(image), ":")
+	unchanged := o["command"] == nil && o["entrypoint"] == nil // a set-up job may borrow the image
+	return service == product || unchanged && strings.HasSuffix(repository, product)
 }
 
 // isolate keeps the project apart from a running copy: containers, networks and volumes are new, even

@@ -77,10 +77,12 @@ func (s *Stack) holders() (names []string) {
 	return names
 }
 
-// neighbours returns the dependencies, without the jobs whose end another service awaits.
-func (p project) neighbours() []string {
+// neighbours returns the dependencies, without the brokers of some products, which mqlab's replaces, and without the
+// jobs whose end another service awaits.
+func (p project) neighbours(products []string) []string {
 	return slices.DeleteFunc(p.dependencies(), func(name string) bool {
-		return slices.ContainsFunc(append(p.dependencies(), p.tested), func(other string) bool {
+		isReplaced := slices.ContainsFunc(products, func(product string) bool { return p.isBroker(name, product) })
+		return isReplaced || slices.ContainsFunc(append(p.dependencies(), p.tested), func(other string) bool {
 			awaited, _ := child(p.services(), other)["depends_on"].(object)
 			how, _ := awaited[name].(object)
 			return how["condition"] == "service_completed_successfully"
@@ -112,6 +114,11 @@ func (p project) describe(name string) known.Service {
 		if plain, namesFile := strings.CutSuffix(variable, "_FILE"); namesFile && path.Dir(value) == "/run/secrets" {
 			s.Variables = append(s.Variables, plain+"="+p.secret(path.Base(value)))
 		}
+	}
+	networks, _ := o["networks"].(object)
+	for _, network := range networks {
+		settings, _ := network.(object)
+		s.Aliases = append(s.Aliases, texts(settings["aliases"])...)
 	}
 	s.Command = texts(o["command"])
 	if line, isLine := o["command"].(string); isLine {

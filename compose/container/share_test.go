@@ -5,13 +5,14 @@ import (
 	"testing"
 )
 
-func TestAJobIsNoNeighbour(t *testing.T) {
+func TestNeitherAJobNorTheBrokerIsANeighbour(t *testing.T) {
 	p := project{object{"services": object{
 		"worker":  object{"depends_on": object{"migrate": object{"condition": "service_completed_successfully"}}},
-		"migrate": object{"depends_on": object{"db": object{"condition": "service_healthy"}}},
+		"migrate": object{"depends_on": object{"db": object{"condition": "service_healthy"}, "queue": object{}}},
+		"queue":   object{"image": "rabbitmq:4"},
 		"db":      object{},
 	}}, "worker"}
-	if got := p.neighbours(); !slices.Equal(got, []string{"db"}) {
+	if got := p.neighbours([]string{"rabbitmq"}); !slices.Equal(got, []string{"db"}) {
 		t.Errorf("got %q", got)
 	}
 }

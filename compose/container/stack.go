@@ -93,7 +93,7 @@ func (p *Provider) Up(ctx context.Context, o *compose.Opener, service Service) (
 		err = s.apply(ctx, append([]string{"up", "--detach", s.project.tested}, s.holders()...)...)
 	}
 	if err != nil {
-		return nil, errors.Join(err, s.Down())
+		return nil, errors.Join(cmp.Or(ctx.Err(), s.Explain(err)), s.Down())
 	}
 	s.tested = &broker{engine: e, id: s.name, died: make(chan struct{})}
 	s.tested.watch()
@@ -172,24 +172,22 @@ func (s *Stack) prepare(ctx context.Context, o *compose.Opener, service Service,
 	p.wrap(service.Command, image.Config.Entrypoint, image.Config.Cmd)
 	p.service()["container_name"] = s.name
 	s.emulated = p.emulation(p.tested, architecture, image.Architecture)
-	neighbours := p.neighbours()
+	images := map[string]client.ImageInspectResult{}
+	for _, name := range p.dependencies() { // while the project is still whole
+		if images[name], err = s.image(ctx, o, name); err != nil {
+			return err
+		}
+	}
+	neighbours := p.neighbours(service.Products)
 	if owner := p.leaveHost(o.Say); owner != nil {
 		p.addWaiter(owner, image.ID, known.Holder(privateHost), labels)
 	}
-	for _, name := range p.dependencies() {
-		if name == privateHost {
-			continue
-		}
-		image, err := s.image(ctx, o, name)
-		if err != nil {
-			return err
-		}
-		if slices.Contains(neighbours, name) {
-			neighbour := p.describe(name)
-			neighbour.Emulated, neighbour.Local = p.emulation(name, architecture, image.Architecture), p.networkOwner(name) == p.networkOwner(p.tested)
-			s.inside.Neighbours = append(s.inside.Neighbours, neighbour)
-			p.addHolder(name, image.ID, labels)
-		}
+	for _, name := range neighbours {
+		neighbour := p.describe(name)
+		neighbour.Emulated = p.emulation(name, architecture, images[name].Architecture)
+		neighbour.Local = p.networkOwner(name) == p.networkOwner(p.tested)
+		s.inside.Neighbours = append(s.inside.Neighbours, neighbour)
+		p.addHolder(name, images[name].ID, labels)
 	}
 	s.inside.Added, s.inside.Dropped = p.equip(s.name, labels)
 	return nil
@@ -253,6 +251,23 @@ func (s *Stack) Origins() []string { return s.origins }
 // Suits reports whether the stack lacks no broker other than a product's.
 func (s *Stack) Suits(product string) bool {
 	return !slices.ContainsFunc(s.replaced, func(other string) bool { return other != product })
+}
+
+// Explain adds the containers that have failed to an error, with their last lines.
+func (s *Stack) Explain(err error) error {
+	var all client.ContainerListResult
+	_ = s.engine.call(context.Background(), func(ctx context.Context) (err error) { // the error stands without an explanation
+		ended := client.Filters{}.Add("label", "com.docker.compose.project="+s.name).Add("status", "exited", "restarting")
+		all, err = s.engine.cli.ContainerList(ctx, client.ContainerListOptions{All: true, Filters: ended})
+		return err
+	})
+	for _, c := range all.Items {
+		if !strings.HasPrefix(c.Status, "Exited (0)") {
+			err = fmt.Errorf("the service %s has failed: %s; its last lines: %s\n%w",
+				c.Labels["com.docker.compose.service"], c.Status, brokers.LastWords(s.engine.log(c.ID)), err)
+		}
+	}
+	return err
 }
 
 // Died is closed when the service's container has ended.

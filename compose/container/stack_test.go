@@ -84,6 +84,10 @@ func TestRealEngineServiceIsComparedWithAReference(t *testing.T) {
 	if latest, err := os.ReadFile(filepath.Join(m.Dir, "latest.txt")); string(latest) != "none\n" {
 		t.Errorf("the mounted file has %q, %v", latest, err)
 	}
+	_, said = m.With(t, "BROKEN=1").Must(clitest.ExitEnvironment, "test", "--compose", "worker", "--queue", "orders", "--message", "{n}")
+	if !strings.Contains(said, "the service db has failed: Exited (7)") || !strings.Contains(said, "the disk is broken") {
+		t.Error(said)
+	}
 	checkEngineEmpty(m)
 }
 

@@ -50,7 +50,11 @@ func (s inSandbox) sharedMocks() []*mocked        { return s.fence.Broker.mocked
 func (s inSandbox) book(*Launcher) *mock.Book     { return s.fence.Sandbox.Book() }
 
 func (s inSandbox) answers(to tracer.Destination) bool {
-	return s.fence.permits(to) || s.route(to) == tracer.Route{}
+	if s.fence.permits(to) {
+		return true
+	}
+	r := s.route(to)
+	return !r.Refuse && !r.To.IsValid()
 }
 
 func (s inSandbox) undecided(to tracer.Destination) bool {

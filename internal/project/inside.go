@@ -153,23 +153,24 @@ func (in *Inside) At(ctx context.Context, address string) []Service {
 	return in.Neighbours
 }
 
-// Neighbour returns the service that has the host of HOST:PORT.
+// Neighbour returns the service that has the host of HOST:PORT, also if its container has ended.
 func (in *Inside) Neighbour(ctx context.Context, address string) (Service, bool) {
 	host, _, _ := net.SplitHostPort(address) // a socket has no host
 	for _, s := range in.Neighbours {
 		isOwn := func(ip netip.Addr) bool {
 			return s.Local && ip.IsLoopback() || slices.Contains(in.resolve(ctx, s.Name), ip)
 		}
-		if slices.ContainsFunc(in.resolve(ctx, host), isOwn) {
+		isNamed := func(name string) bool { return strings.EqualFold(name, host) }
+		if isNamed(s.Name) || slices.ContainsFunc(s.Aliases, isNamed) || slices.ContainsFunc(in.resolve(ctx, host), isOwn) {
 			return s, true
 		}
 	}
 	return Service{}, false
 }
 
-// Runs reports whether the program can reach a neighbour.
+// Runs reports whether the program can reach a neighbour now. The engine forgets the name of a container that has ended.
 func (in *Inside) Runs(ctx context.Context, s Service) bool {
-	return s.Local || in.resolve(ctx, s.Name) != nil
+	return s.Local || lookUp(ctx, s.Name) != nil
 }
 
 // Knows reports whether a host is on one of the container's networks. The engine closes those.
@@ -180,12 +181,18 @@ func (in *Inside) resolve(ctx context.Context, host string) []netip.Addr {
 	if known, found := in.addresses.Load(host); found {
 		return known.([]netip.Addr)
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	ips := lookUp(ctx, host)
+	in.addresses.Store(host, ips)
+	return ips
+}
+
+func lookUp(ctx context.Context, host string) []netip.Addr {
+	const patience = 3 * time.Second // the engine answers at once for its own names
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
 	defer cancel()
 	ips, _ := net.DefaultResolver.LookupNetIP(ctx, "ip", host) // an unknown host has no addresses
 	for i, ip := range ips {
 		ips[i] = ip.Unmap()
 	}
-	in.addresses.Store(host, ips)
 	return ips
 }

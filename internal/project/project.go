@@ -5,6 +5,7 @@ package project
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -12,6 +13,7 @@ import (
 // Service is a service other than the tested one.
 type Service struct {
 	Name      string
+	Aliases   []string // its other host names
 	Variables []string // each NAME=VALUE; the last one wins
 	Command   []string // the words of its command line
 	// Emulated explains why its image runs in an emulator, or is empty.
@@ -40,6 +42,9 @@ func Of(ctx context.Context) Project {
 	}
 	return &Inside{}
 }
+
+// Address returns the same HOST:PORT for all names of the service.
+func (s Service) Address(port uint16) string { return fmt.Sprint(strings.ToLower(s.Name), ":", port) }
 
 // Variable returns the value of a variable, or "".
 func (s Service) Variable(name string) string {

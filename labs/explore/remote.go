@@ -49,6 +49,8 @@ type reply struct {
 type Entered struct {
 	io.ReadWriteCloser
 	Leave func()
+	// Explain adds what the other containers know about a failure.
+	Explain func(error) error
 	// Origins are the host's folders from which the container has its files.
 	Origins []string
 }
@@ -88,7 +90,7 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 		switch err = in.Decode(&r); {
 		case err != nil:
 		case r.Failure != "":
-			return nil, fmt.Errorf("in the container: %s", r.Failure)
+			return nil, conn.Explain(fmt.Errorf("in the container: %s", r.Failure))
 		case r.Result != nil:
 			baseline.Quote(ctx, r.Result.History.Sites, sourcelines.Tree{Roots: t.Setup.Choice.Code, Origins: conn.Origins, Foreign: true, Hide: t.Hide})
 			return r.Result, interruption(ctx, r.Result.History)
@@ -204,7 +206,7 @@ func (t *Test) meetNeighbours(ctx context.Context) error {
 	}
 	for _, name := range test.Neighbours {
 		t.Progress(Progress{Phase: Sandboxed, Name: fmt.Sprintf("%-9s %s keeps its data from fault to fault, as a server of --reach does; "+
-			"--mock %[2]s stands in for it", "reach", name)})
+			"replace a server with --mock %[2]s, and await a job with condition: service_completed_successfully", "reach", name)})
 	}
 	return err
 }

@@ -23,7 +23,7 @@ func delegated(t *testing.T, test *Test) *judged {
 				return nil
 			})
 		}()
-		return &Entered{ReadWriteCloser: host, Leave: func() {
+		return &Entered{ReadWriteCloser: host, Explain: func(err error) error { return err }, Leave: func() {
 			succeed(t, host.Close())
 			<-served //nolint:errcheck // the host has got the result or the failure
 		}}, nil

@@ -202,11 +202,13 @@ func (r *running) unseenServers() (gaps []history.Gap) {
 		switch {
 		case m.Verb != moment.Send, !m.Changes(), m.Datagram, m.Background, r.Profile.Bookkeeping(m):
 		case r.world.Lists(m.Target), r.ignores(m.Target, m.Target):
+		case slices.ContainsFunc(gaps, func(known history.Gap) bool { return known.Place == m.Target }):
 		default:
-			gaps = append(gaps, history.Gap{
-				Place: m.Target, Why: "mqlab can list only the data of its own databases, such as that of --server redis",
-				Probed: r.hasProbeFor(m.Target), Reached: r.isReached(m.Target),
-			})
+			why := "mqlab can list only the data of its own databases, such as that of --server redis"
+			if host, _, _ := strings.Cut(m.Target, ":"); slices.Contains(r.Test.Neighbours, host) {
+				why = "mqlab cannot list the data of that container, so add a probe for it, or --mock " + host
+			}
+			gaps = append(gaps, history.Gap{Place: m.Target, Why: why, Probed: r.hasProbeFor(m.Target), Reached: r.isReached(m.Target)})
 		}
 	}
 	return gaps

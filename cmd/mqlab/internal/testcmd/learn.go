@@ -250,5 +250,8 @@ func (l *learner) searchInContainer(ctx context.Context, s search) (r searchResu
 		return r, err
 	}
 	err = errors.Join(json.NewEncoder(v).Encode(s), json.NewDecoder(v).Decode(&r))
+	if r.Failure != "" {
+		r.Failure = service.Explain(errors.New(r.Failure)).Error()
+	}
 	return r, errors.Join(cmp.Or(ctx.Err(), err), v.leave())
 }

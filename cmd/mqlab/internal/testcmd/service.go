@@ -110,7 +110,7 @@ func (a *Tester) enter(ctx context.Context, t *explore.Test, found func(settings
 	if err != nil {
 		return nil, errors.Join(err, s.stop())
 	}
-	return &explore.Entered{ReadWriteCloser: v, Origins: s.Origins(), Leave: func() { report(errors.Join(v.leave(), s.stop())) }}, nil
+	return &explore.Entered{ReadWriteCloser: v, Origins: s.Origins(), Explain: s.Explain, Leave: func() { report(errors.Join(v.leave(), s.stop())) }}, nil
 }
 
 // visit is an mqlab in a service's container.

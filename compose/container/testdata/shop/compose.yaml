@@ -8,7 +8,12 @@ services:
     read_only: true
     mem_limit: 32m
     volumes: ["./worker:/app:ro", "./latest.txt:/latest.txt"]
-    depends_on: [db, rabbitmq]
+    depends_on:
+      db: {condition: service_started}
+      job: {condition: service_completed_successfully}
+      rabbitmq: {condition: service_started}
+  job:
+    build: {context: job, args: {IMAGE: "${MQLAB_IMAGE_PYTHON}"}}
   db:
     image: ${MQLAB_IMAGE_POSTGRES}
     user: postgres
@@ -17,6 +22,7 @@ services:
       - bash
       - -ec
       - |
+        [ -z "${BROKEN:-}" ] || { echo the disk is broken && exit 7; }
         initdb --no-sync -D /tmp/data -A scram-sha-256 --pwfile <(echo "$$POSTGRES_PASSWORD")
         echo 'host all all all scram-sha-256' >>/tmp/data/pg_hba.conf
         postgres --single -D /tmp/data postgres <<END

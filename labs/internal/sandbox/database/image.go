@@ -39,8 +39,8 @@ func (s *Server) choose(ctx context.Context, original Version) (Installation, er
 	case notInstalled == nil:
 		return own, nil
 	case inContainer:
-		return own, cmp.Or(unopened, errors.New("no service that the tested one depends on has such a server; "+
-			"test with --compose, and add the database to the service's depends_on"))
+		return own, cmp.Or(unopened, errors.New("no image of the test has such a server; "+
+			"the database must be a service of the compose file, and in the depends_on of the tested one"))
 	case unopened != nil:
 		return own, fmt.Errorf("%w; %w", notInstalled, unopened)
 	}
@@ -96,6 +96,9 @@ func (s *Server) awaitOriginal(ctx context.Context, a Account) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for !s.answers(ctx) || s.isStarting(ctx, a) {
+		if !in.Runs(ctx, service) {
+			return fmt.Errorf("the service %s does not run, or shares no network with the tested one", service.Name)
+		}
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("the service %s takes no connections after %s; see whether docker compose up starts it", service.Name, patience)

@@ -76,8 +76,13 @@ func New(ctx context.Context, c Config) (n *Network, err error) {
 
 // Route implements launch.Sandbox.
 func (n *Network) Route(address string, port uint16) tracer.Route {
-	if database.IsPrivateSocket(address) || n.reaches(address, port) {
+	if database.IsPrivateSocket(address) {
 		return tracer.Route{}
+	}
+	if s, reached := n.reaches(address, port); reached && s.Local {
+		return tracer.Route{}
+	} else if reached { // its IP address differs from test to test
+		return tracer.Route{Server: s.Address(port)}
 	}
 	if n.find(address) == nil && needsNoMention(address) {
 		return tracer.Route{Refuse: true}
@@ -110,17 +115,17 @@ func (n *Network) neighbour(address string) (project.Service, bool) {
 	return project.Service{}, false
 }
 
-// reaches reports whether a connection goes to a neighbour. At localhost, only the port tells the services apart.
-func (n *Network) reaches(address string, port uint16) bool {
+// reaches returns the neighbour that gets a connection. At localhost, only the port tells the services apart.
+func (n *Network) reaches(address string, port uint16) (s project.Service, reached bool) {
 	if _, declared := n.declared(port); declared || n.Reached == nil || n.find(address) != nil {
-		return false
+		return s, false
 	}
 	s, found := n.neighbour(address)
 	if s.Local {
 		isUsual := func(kind labs.ProbeKind) bool { return database.UsualPort(kind) == port }
-		return !slices.ContainsFunc(database.Kinds(), isUsual)
+		return s, !slices.ContainsFunc(database.Kinds(), isUsual)
 	}
-	return found && slices.Contains(n.Reached, s.Name)
+	return s, found && slices.Contains(n.Reached, s.Name)
 }
 
 func (n *Network) declared(port uint16) (labs.Server, bool) {
@@ -146,8 +151,7 @@ func (n *Network) endpointFor(address string, port uint16) (*endpoint, error) {
 	if _, declared := n.declared(port); declared {
 		name = local(port)
 	} else if s, found := n.neighbour(address); found && !s.Local { // a service may have several names
-		name = net.JoinHostPort(s.Name, fmt.Sprint(port))
-		original = name
+		name, original = s.Address(port), s.Address(port)
 	}
 	e := n.endpoints[name]
 	if e == nil {
