@@ -105,7 +105,7 @@ func TestNoPlaceToWrite(t *testing.T) {
 	if err := os.Mkdir(full, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := exec.CommandContext(t.Context(), "mount", "-t", "tmpfs", "-o", "size=64k", "none", full).CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), "mount", "-t", "tmpfs", "-o", "size=68k", "none", full).CombinedOutput(); err != nil {
 		t.Skipf("a small file system cannot be mounted here: %v %s", err, out)
 	}
 	defer exec.CommandContext(context.Background(), "umount", "--lazy", full).Run() //nolint:errcheck // the folder is temporary

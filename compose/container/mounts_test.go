@@ -94,6 +94,7 @@ func start(t *testing.T, dir, file, running string) (services object, refusal er
 	if err := errors.Join(err, os.Remove("started.json")); err != nil {
 		t.Fatal(err)
 	}
+	delete(child(sent, "volumes"), programVolume) // mqlab has created it
 	for name := range child(sent, "volumes") {
 		if volume := child(child(sent, "volumes"), name); volume["name"] != name && (len(volume) != 1 || volume["labels"] == nil) { // a copy has its own name
 			t.Errorf("the volume %s must have labels and no other key: %v", name, volume)
