@@ -87,7 +87,7 @@ func (w *privateWorld) Refusals() (gaps []history.Gap) {
 		gaps = append(gaps, history.Gap{Place: place, Why: "the sandbox has refused it"})
 	}
 	if err := w.Immovable(); err != nil && !w.Test.RealTime {
-		gaps = append(gaps, history.Gap{Place: "late work", Why: "the program's clock cannot be moved: " + err.Error()})
+		gaps = append(gaps, history.Gap{Place: history.LateWork, Why: "the program's clock cannot be moved: " + err.Error()})
 	}
 	return gaps
 }

@@ -107,7 +107,7 @@ func TestSlowHandlerOnABrokerNamesTheLease(t *testing.T) {
 	t.Parallel()
 	test := newHazardTest(t, "checks-then-appends")
 	test.Setup.Choice.Skip, test.Setup.Choice.Strict, test.Setup.Choice.Only = nil, nil, []string{"slow before"}
-	test.Setup.Choice.Assume = []history.Assumption{"slow"}
+	test.Setup.Choice.Assume = append(test.Setup.Choice.Assume, "slow")
 	for _, f := range expect(t, test, safe).findings {
 		const want = "a handler takes less than 30m, or 10s if it blocks the client's heartbeats"
 		if f.Hazard == string(fault.Slow) && f.Condition != want {

@@ -25,6 +25,9 @@ type State struct {
 // EventsTo begins the name of a place that is the destination of events.
 const EventsTo = "the events to "
 
+// LateWork is the place of a gap for a program whose clock could not be moved.
+const LateWork = "late work"
+
 // Gap is a place that mqlab could not compare.
 type Gap struct {
 	Place string `json:"place"`

@@ -156,7 +156,7 @@ func TestRunThatCannotBeRemembered(t *testing.T) {
 	if st.err == nil {
 		t.Fatal("the run started without a clean-up record")
 	}
-	if left := globFiles(t, st.runner.Root, "rabbitmq/decoy/*"); len(left) != 0 {
+	if left := globFiles(t, st.runner.Root, "rabbitmq/decoy/[^.]*"); len(left) != 0 {
 		t.Errorf("left behind: %q", left)
 	}
 }

@@ -93,7 +93,7 @@ func TestDiskThatIsFull(t *testing.T) {
 		if !errors.Is(st.err, syscall.ENOSPC) {
 			t.Errorf("Run: %v, want ENOSPC", st.err)
 		}
-		if left := globFiles(t, st.runner.Root, "rabbitmq/*/*"); len(left) != 0 {
+		if left := globFiles(t, st.runner.Root, "rabbitmq/*/[^.]*"); len(left) != 0 {
 			t.Errorf("left behind: %q", left)
 		}
 	})

@@ -156,6 +156,8 @@ func (t *Test) defects(d *report.Document) string {
 // waited is horizon in plain words.
 func (t *Test) waited() string {
 	switch h := t.History.Course.Horizon; {
+	case slices.ContainsFunc(t.History.State.Gaps, func(gap history.Gap) bool { return gap.Place == history.LateWork }):
+		return "" // the gap has its own line
 	case t.horizon() == "", h.Reached == 0:
 		return strings.TrimPrefix(t.horizon(), "; ")
 	case h.Skipped > 0:

@@ -90,7 +90,7 @@ func (i Installation) programs(kind labs.ProbeKind) (found []string) {
 		labs.ProbeMongo: {"mongod"}, labs.ProbeRedis: {"redis-server", "valkey-server"},
 	}[kind]
 	view, dirs := i.files(), filepath.SplitList(i.variable("PATH"))
-	for _, pattern := range []string{"/usr/lib/postgresql/*/bin", "/usr/pgsql-*/bin", "/usr/sbin", "/usr/libexec", "/usr/bin"} {
+	for _, pattern := range []string{"/usr/lib/postgresql/*/bin", "/usr/pgsql-*/bin", "/usr/sbin", "/usr/libexec"} {
 		matches := view.Glob(pattern)
 		slices.Reverse(matches)
 		dirs = append(dirs, matches...)
