@@ -129,6 +129,7 @@ func TestShortWaitIsInconclusive(t *testing.T) {
 				test := newWorkerTest(t, name)
 				test.Lab.Scenario.Test.Wait, test.Lab.Scenario.Test.RealTime = source.Duration(3*time.Second), realTime
 				test.Lab.Scenario.Timeout = source.Duration(15 * time.Second)
+				test.Setup.Choice.Assume = append(test.Setup.Choice.Assume, "effects") // a lease that has not expired stays behind
 				if h := expect(t, test, assert.Inconclusive).History; realTime == (h.Course.Ahead > 0) {
 					t.Errorf("the clock has skipped %s", h.Course.Ahead)
 				}

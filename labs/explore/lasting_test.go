@@ -135,7 +135,7 @@ func TestFailuresThatLast(t *testing.T) {
 func TestLossAfterTheFirstMinuteIsACondition(t *testing.T) {
 	t.Parallel()
 	test := newMockTest(t, "outlasts-a-minute", "https://pay.example.test")
-	test.Setup.Choice = history.Choice{Only: []string{"is away"}}
+	test.Setup.Choice = history.Choice{Only: []string{"is away"}, Assume: []history.Assumption{history.ShortOutage}}
 	r := expect(t, test, safe)
 	r.expectCauses(t, lost("retries-exhausted"))
 	for _, f := range r.findings {

@@ -136,6 +136,7 @@ func TestLongWaitsAreSkipped(t *testing.T) {
 			t.Parallel()
 			test := newTest(t, name)
 			test.Setup.Choice.Skip, test.Setup.Choice.Only = nil, []string{only}
+			test.Setup.Choice.Assume = append(test.Setup.Choice.Assume, "broker") // the outbox publishes transient events
 			test.Lab.Scenario.Test.Outage = source.Duration(longDelay)
 			h := expect(t, test, safe).History
 			if span := h.Trials[h.Struck()[0]].Span; span.Ended.Sub(span.Began) >= longDelay {
