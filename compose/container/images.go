@@ -119,6 +119,7 @@ const holderMark = known.Scratch
 
 func (im *Images) hold(ctx context.Context, service string) (id string, err error) {
 	e := im.stack.engine
+	im.stack.project.tested = service // a project always has that one
 	image, err := im.stack.image(ctx, im.Opener, service)
 	if err == nil {
 		err = e.reaper.connect(ctx, im.Opener, e)

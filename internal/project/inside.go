@@ -173,8 +173,15 @@ func (in *Inside) Runs(ctx context.Context, s Service) bool {
 	return s.Local || lookUp(ctx, s.Name) != nil
 }
 
-// Knows reports whether a host is on one of the container's networks. The engine closes those.
-func (in *Inside) Knows(ctx context.Context, host string) bool { return in.resolve(ctx, host) != nil }
+// Knows reports whether a host is on one of the container's networks. The engine closes those, but an older one still
+// resolves the names of the internet.
+func (in *Inside) Knows(ctx context.Context, host string) bool {
+	own, _ := net.InterfaceAddrs() // without them, every host is refused
+	return slices.ContainsFunc(own, func(a net.Addr) bool {
+		subnet, err := netip.ParsePrefix(a.String())
+		return err == nil && slices.ContainsFunc(in.resolve(ctx, host), subnet.Contains)
+	})
+}
 
 // resolve asks only once. All neighbours have started before the test.
 func (in *Inside) resolve(ctx context.Context, host string) []netip.Addr {

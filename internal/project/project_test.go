@@ -56,3 +56,10 @@ func TestLoginsOfTheUsualImages(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAHostOnTheOwnNetworksIsKnown(t *testing.T) {
+	var in Inside
+	if !in.Knows(t.Context(), "127.0.0.1") || in.Knows(t.Context(), "203.0.113.7") {
+		t.Error("want to know the loopback address, and no public one")
+	}
+}
