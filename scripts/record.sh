@@ -65,7 +65,7 @@ prepare() (
 )
 
 # ends_early succeeds if the row of the loaded entry needs only the first failure of the test. The crashes come first.
-ends_early() { [ -z "$product" ] && { [ "$variant" = default ] || [ "$variant $hazard" = 'affected crash' ]; }; }
+ends_early() { [ -z "$product" ] && { [ "$variant" = default ] || [ "$(kind)" = recipe ] || [ "$variant $hazard" = 'affected crash' ]; }; }
 
 # run_test FOLDER tests the loaded entry on a new queue or topic.
 run_test() (
