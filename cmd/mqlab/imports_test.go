@@ -54,7 +54,6 @@ func allowed() map[string][]string {
 		"mqlab/docs/examples":            {},
 		"mqlab/docs/examples/payment":    {},
 		"mqlab/docs/examples/sms":        {},
-		"mqlab/internal/jsonsize":        {},
 		"mqlab/internal/dbserver":        {"mqlab/brokers/process"},
 		"mqlab/internal/short":           {},
 		"mqlab/cmd/mqlab/internal/corpus": {
@@ -64,7 +63,7 @@ func allowed() map[string][]string {
 		"mqlab/expected":      {},
 		"mqlab/labs":          {"mqlab/gate", "mqlab/gate/mock", "mqlab/gate/moment", "mqlab/brokers", "mqlab/brokers/process", "mqlab/labs/fault", "mqlab/labs/source"},
 		"mqlab/labs/source":   {"mqlab/gate"},
-		"mqlab/labs/evidence": {"mqlab/labs", "mqlab/labs/source", "mqlab/brokers", "mqlab/internal/jsonsize"},
+		"mqlab/labs/evidence": {"mqlab/labs", "mqlab/labs/source", "mqlab/brokers"},
 		"mqlab/labs/runner":   {"mqlab/labs", "mqlab/labs/evidence", "mqlab/gate", "mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/assert": {
 			"mqlab/assert/internal/blame", "mqlab/assert/internal/verdict", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source",
@@ -182,7 +181,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/history": {
 			"mqlab/internal/units", "mqlab/internal/steps",
 			"mqlab/brokers", "mqlab/gate/moment", "mqlab/labs", "mqlab/labs/evidence",
-			"mqlab/labs/fault", "mqlab/labs/source", "mqlab/internal/jsonsize",
+			"mqlab/labs/fault", "mqlab/labs/source",
 		},
 		"mqlab/labs/explore/plan": {
 			"mqlab/brokers", "mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs",
@@ -269,13 +268,13 @@ func allowed() map[string][]string {
 		},
 		"mqlab/cmd/mqlab/report": {
 			"mqlab/gate/moment",
-			"mqlab/internal/units", "mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source", "mqlab/internal/jsonsize",
+			"mqlab/internal/units", "mqlab/assert", "mqlab/brokers", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source",
 		},
 		"mqlab/cmd/mqlab/testreport": {
 			"mqlab/labs/explore/plan", "mqlab/internal/units", "mqlab/assert", "mqlab/gate/launch", "mqlab/labs", "mqlab/labs/evidence",
 			"mqlab/cmd/mqlab/internal/explain",
 			"mqlab/labs/history", "mqlab/labs/source", "mqlab/labs/explore/timing", "mqlab/cmd/mqlab/report",
-			"mqlab/cmd/mqlab/secret", "mqlab/gate/moment", "mqlab/labs/fault", "mqlab/internal/jsonsize",
+			"mqlab/cmd/mqlab/secret", "mqlab/gate/moment", "mqlab/labs/fault",
 		},
 
 		// The private parts of the engine.

@@ -3,6 +3,7 @@ package evidence
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mqlab/mqlab/internal/jsonsize"
 	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/labs"
 )
@@ -128,7 +128,7 @@ func LoadRecord(dir string) (*Record, error) {
 		return nil, fmt.Errorf("read the run: %w", err)
 	}
 	r := &Record{}
-	if err := jsonsize.Unmarshal(b, r); err != nil {
+	if err := json.Unmarshal(b, r); err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
 	if r.Schema != RecordSchema {
@@ -151,7 +151,7 @@ func (r *Run) compare() error {
 	}
 	var replay Replay
 	if err == nil {
-		err = jsonsize.Unmarshal(b, &replay)
+		err = json.Unmarshal(b, &replay)
 	}
 	if err != nil {
 		return fmt.Errorf("read %s: %w", filepath.Join(r.Dir, ReplayFile), err)

@@ -8,7 +8,6 @@ import (
 	"io"
 	"slices"
 
-	"github.com/mqlab/mqlab/internal/jsonsize"
 	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/labs/fault"
 )
@@ -61,9 +60,6 @@ func Parse(b []byte) (*History, error) {
 	// A key that this version does not know may hold evidence, so the judge must not ignore it.
 	h, in := &History{}, json.NewDecoder(bytes.NewReader(b))
 	in.DisallowUnknownFields()
-	if err := jsonsize.Check(b, h); err != nil {
-		return nil, err
-	}
 	if err := in.Decode(h); err != nil {
 		return nil, located(b, err)
 	}

@@ -44,10 +44,3 @@ func TestParseNamesTheDamage(t *testing.T) {
 		})
 	}
 }
-
-func TestParseRefusesAFileThatWouldFillTheMemory(t *testing.T) {
-	_, err := Parse([]byte(strings.Replace(valid, `"trials": [`, `"trials": [`+strings.Repeat("{},", 300_000), 1)))
-	if err == nil || !strings.Contains(err.Error(), "MB of memory") {
-		t.Errorf("the error is %v", err)
-	}
-}

@@ -2,12 +2,12 @@ package report
 
 import (
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 
-	"github.com/mqlab/mqlab/internal/jsonsize"
 	"github.com/mqlab/mqlab/internal/textfile"
 )
 
@@ -97,7 +97,7 @@ func loadShard(file string) (*Document, error) {
 		return nil, err
 	}
 	d := &Document{File: file}
-	switch err := jsonsize.Unmarshal(b, d); {
+	switch err := json.Unmarshal(b, d); {
 	case err != nil:
 		return nil, fmt.Errorf("the file is not a complete JSON report: %w", err)
 	case d.isFailure():

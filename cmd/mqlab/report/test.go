@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -10,7 +11,6 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
-	"github.com/mqlab/mqlab/internal/jsonsize"
 	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -133,7 +133,7 @@ func LoadTest(dir string) (*Document, error) {
 	path, d := filepath.Join(dir, TestFile), &Document{}
 	b, err := textfile.ReadBytes(path, textfile.Large)
 	if err == nil {
-		err = jsonsize.Unmarshal(b, d)
+		err = json.Unmarshal(b, d)
 	}
 	if err == nil {
 		err = d.checkTest()

@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/internal/jsonsize"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -39,7 +38,7 @@ type part struct {
 // openPart reads a document with a single test.
 func openPart(d *report.Document) (part, error) {
 	h, about := &history.History{}, d.Test.Part
-	if err := jsonsize.Unmarshal([]byte(about.Outline), h); err != nil {
+	if err := json.Unmarshal([]byte(about.Outline), h); err != nil {
 		return part{}, fmt.Errorf(`read "outline": %w`, err)
 	}
 	h.Upgrade()
