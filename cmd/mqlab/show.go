@@ -184,8 +184,8 @@ var historyKey = regexp.MustCompile(`(?s)^\W*\{.*"schema"\s*:`)
 
 // isLabFile tells a lab from a history, which is a JSON object with a schema.
 func isLabFile(path string) bool {
-	b, err := textfile.ReadBytes(path, textfile.Large) // fails for a folder
-	return err == nil && filepath.Base(path) != report.TestFile && !historyKey.Match(b)
+	f, err := textfile.Read(path, textfile.Large) // fails for a folder
+	return err == nil && filepath.Base(path) != report.TestFile && !historyKey.Match(f.Data)
 }
 
 // outdated reports whether an older mqlab, which writes no history, has run the test again.

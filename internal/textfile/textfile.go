@@ -3,7 +3,6 @@ package textfile
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -115,23 +114,7 @@ func (f File) syntaxError(from int) error {
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		from += int(syntax.Offset) - 1
 	}
-	before, rest := bytes.TrimSpace(f.Data[:max(0, from)]), f.Data[max(0, from):]
-	switch r, size := utf8.DecodeRune(rest); {
-	case size > 1: // the parser would name only the first byte
-		err = fmt.Errorf("unexpected %q; JSON allows it only between plain double quotes", r)
-	case (r == '}' || r == ']') && bytes.HasSuffix(before, []byte(",")):
-		from, err = len(bytes.TrimRight(f.Data[:from], " \t\r\n"))-1, fmt.Errorf("no comma may stand before %q", r)
-	}
-	return cmp.Or(f.Conflict(), Value{file: f, offset: from}.Errorf("invalid JSON: %w", err))
-}
-
-// Conflict returns an error if the file has the markers of a merge. Only ask about a file that cannot be parsed.
-func (f File) Conflict() error {
-	at := bytes.Index(append([]byte("\n"), f.Data...), []byte("\n<<<<<<< "))
-	if at < 0 {
-		return nil
-	}
-	return Value{file: f, offset: at}.Errorf("the file has an unresolved merge conflict")
+	return Value{file: f, offset: from}.Errorf("invalid JSON: %w", err)
 }
 
 func (v Value) next(in *json.Decoder) (Value, error) {

@@ -123,12 +123,12 @@ func LoadRun(dir string, partialToo bool) (*Run, error) {
 // LoadRecord reads run.json. The error wraps fs.ErrNotExist if the file is missing.
 func LoadRecord(dir string) (*Record, error) {
 	path := filepath.Join(dir, RecordFile)
-	b, err := textfile.ReadBytes(path, textfile.Large)
+	f, err := textfile.Read(path, textfile.Large)
 	if err != nil {
 		return nil, fmt.Errorf("read the run: %w", err)
 	}
 	r := &Record{}
-	if err := json.Unmarshal(b, r); err != nil {
+	if err := json.Unmarshal(f.Data, r); err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
 	if r.Schema != RecordSchema {

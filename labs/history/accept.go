@@ -84,7 +84,7 @@ func Spaced(name string) string {
 // ReadKnown reads a file with a line for each known failure.
 func ReadKnown(f source.File) (known []string, err error) {
 	wrong := source.Mistakes{File: f}
-	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(f.Text, "\ufeff"))
+	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(f.Text)
 	for i, line := range strings.Split(text, "\n") {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
 			continue
@@ -92,7 +92,7 @@ func ReadKnown(f source.File) (known []string, err error) {
 		word, name, _ := strings.Cut(line, ":")
 		outcome := evidence.Outcome(strings.ToLower(strings.TrimSpace(word)))
 		if name == "" || !slices.Contains(Tolerable(), outcome) {
-			wrong.At(source.Place{Line: i + 1, Col: 1}, `expected "duplicated: FAULT; in PLACE" or "lost: FAULT; in PLACE", in UTF-8`)
+			wrong.At(source.Place{Line: i + 1, Col: 1}, `expected "duplicated: FAULT; in PLACE" or "lost: FAULT; in PLACE"`)
 		}
 		known = append(known, Known(name, outcome))
 	}

@@ -11,7 +11,7 @@ import (
 
 func TestReadKnown(t *testing.T) {
 	t.Parallel()
-	got, err := ReadKnown(source.File{Text: "\ufeff# why\r\n\r\n LOST :  before write a.db: COMMIT \r\n"})
+	got, err := ReadKnown(source.File{Text: "# why\r\n\r\n LOST :  before write a.db: COMMIT \r\n"})
 	if err != nil || !slices.Equal(got, []string{"lost: before write a.db: COMMIT"}) {
 		t.Errorf("%q, %v", got, err)
 	}

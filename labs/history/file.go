@@ -30,26 +30,19 @@ func (h *History) JSON(w io.Writer) error {
 
 // Load reads a history, and checks that its parts fit together.
 func Load(path string) (*History, error) {
-	b, err := textfile.ReadBytes(path, mostBytes)
+	f, err := textfile.Read(path, mostBytes)
 	if err != nil {
 		return nil, fmt.Errorf("read the history: %w", err)
 	}
-	h, err := Parse(b)
+	h, err := Parse(f.Data)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
 	return h, nil
 }
 
-// Parse is Load for the content of a file.
+// Parse is Load for a text in UTF-8.
 func Parse(b []byte) (*History, error) {
-	b = bytes.TrimPrefix(b, []byte("\ufeff"))
-	switch {
-	case len(b) > mostBytes:
-		return nil, fmt.Errorf("a history must not be larger than %d MB", mostBytes>>20)
-	case bytes.HasPrefix(b, []byte("\xff\xfe")), bytes.HasPrefix(b, []byte("\xfe\xff")):
-		return nil, errors.New("the file is in UTF-16; save it as UTF-8")
-	}
 	var version struct{ Schema int }
 	if err := json.Unmarshal(b, &version); err != nil {
 		return nil, located(b, err)

@@ -1,6 +1,8 @@
 package history
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -11,9 +13,16 @@ const valid = `{"schema": 1, "setup": {"probes": [{"kind": "sent", "text": "sent
 "messages": [{"number": "1", "trial": 0}, {"number": "2", "trial": 1, "ending": "acked"}],
 "looks": [{"changed": {"1": 1}}]}`
 
-func TestParseAcceptsAFileFromWindows(t *testing.T) {
-	if _, err := Parse([]byte("\ufeff" + strings.ReplaceAll(valid, "\n", "\r\n"))); err != nil {
-		t.Error(err)
+func TestLoadAcceptsAFileFromWindows(t *testing.T) {
+	text := strings.ReplaceAll(valid, "\n", "\r\n")
+	for _, saved := range []string{"\ufeff" + text, "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00"} {
+		path := filepath.Join(t.TempDir(), File)
+		if err := os.WriteFile(path, []byte(saved), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Load(path); err != nil {
+			t.Error(err)
+		}
 	}
 }
 
@@ -23,7 +32,6 @@ func TestParseNamesTheDamage(t *testing.T) {
 		"line 2: invalid character":               {`"complete"`, `complete`},
 		"line 5: json: cannot unmarshal":          {`{"1": 1}`, `{"1": "once"}`},
 		`unknown field "stalled"`:                 {`"kind": "kill"`, `"kind": "kill", "stalled": {}`},
-		"UTF-16":                                  {`{"schema"`, "\xff\xfe{"},
 		`"trials" or "probes" is missing`:         {`{"kind": "sent", "text": "sent"}`, ``},
 		"neither a last look nor an obstacle":     {`"complete"`, `"faults"`},
 		`the stage "done" is unknown`:             {`"complete"`, `"done"`},

@@ -72,11 +72,11 @@ func contentOf(ctx context.Context, path string) (string, error) {
 	if info, err := os.Stat(viewOf(ctx).Path(path)); err == nil && !info.Mode().IsRegular() {
 		return "", fmt.Errorf("%s is no regular file; for a folder, write dir: %[1]s or file: %[1]s/*", path)
 	}
-	b, err := textfile.ReadBytes(viewOf(ctx).Path(path), textfile.Large)
+	f, err := textfile.Read(viewOf(ctx).Path(path), textfile.Large)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
-	return string(b), err
+	return string(f.Data), err
 }
 
 // readNames returns the paths of the files below a folder, without hidden files. With times, the

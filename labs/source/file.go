@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+
+	"github.com/mqlab/mqlab/internal/textfile"
 )
 
-// Read reads a lab file. Devices and pipes are rejected without being opened, because they may
+// Read returns a lab file in UTF-8. Devices and pipes are rejected without being opened, because they may
 // never end.
 func Read(from fs.FS, name string) ([]byte, error) {
 	st, err := fs.Stat(from, name)
@@ -23,5 +25,6 @@ func Read(from fs.FS, name string) ([]byte, error) {
 	case st.Size() > maxFile:
 		return nil, fmt.Errorf("%s has %d bytes; the limit is %d", name, st.Size(), maxFile)
 	}
-	return fs.ReadFile(from, name)
+	data, err := fs.ReadFile(from, name)
+	return textfile.Of(name, data).Data, err
 }

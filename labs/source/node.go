@@ -154,13 +154,6 @@ func (f File) empty() error {
 // screen checks the tokens before parsing: aliases can make a small file huge, and deep nesting
 // can crash the parser.
 func (f File) screen(withAnchors bool) error {
-	if strings.HasPrefix(f.Text, "\ufeff") {
-		return &FileError{
-			File:    f.Path,
-			Place:   Place{1, 1},
-			Message: "the file begins with a byte order mark: save the file without the mark",
-		}
-	}
 	flow, block, line, content := 0, 0, 0, false
 	for _, t := range lexer.Tokenize(f.Text) {
 		if t.Position.Line != line {

@@ -92,12 +92,12 @@ func IsShard(file string) bool {
 }
 
 func loadShard(file string) (*Document, error) {
-	b, err := textfile.ReadBytes(file, textfile.Large)
+	f, err := textfile.Read(file, textfile.Large)
 	if err != nil {
 		return nil, err
 	}
 	d := &Document{File: file}
-	switch err := json.Unmarshal(b, d); {
+	switch err := json.Unmarshal(f.Data, d); {
 	case err != nil:
 		return nil, fmt.Errorf("the file is not a complete JSON report: %w", err)
 	case d.isFailure():

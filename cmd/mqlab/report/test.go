@@ -131,9 +131,9 @@ const TestFile = "test.json"
 // LoadTest reads the document of a test.
 func LoadTest(dir string) (*Document, error) {
 	path, d := filepath.Join(dir, TestFile), &Document{}
-	b, err := textfile.ReadBytes(path, textfile.Large)
+	f, err := textfile.Read(path, textfile.Large)
 	if err == nil {
-		err = json.Unmarshal(b, d)
+		err = json.Unmarshal(f.Data, d)
 	}
 	if err == nil {
 		err = d.checkTest()

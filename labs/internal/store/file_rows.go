@@ -32,7 +32,7 @@ func decodeDocument(path, content string) any {
 	case ext == ".jsonl", ext == ".ndjson", ext != ".json" && strings.IndexByte(content, '\n') == len(content)-1:
 		return content
 	}
-	return decode(strings.TrimPrefix(content, "\ufeff"), "{[")
+	return decode(content, "{[")
 }
 
 // documentRows returns a row for each element and entry of the collections in a JSON value, and one for the rest.
@@ -73,7 +73,7 @@ var (
 // lineRows returns a row for each line, and those rows by their lines. It reuses the earlier rows.
 func lineRows(content string, earlier map[string]Row) (rows []Row, known map[string]Row) {
 	known = make(map[string]Row, len(earlier))
-	for line := range strings.Lines(strings.TrimPrefix(content, "\ufeff")) {
+	for line := range strings.Lines(content) {
 		if line = strings.TrimSpace(line); line == "" {
 			continue
 		}

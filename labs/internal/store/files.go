@@ -13,6 +13,7 @@ import (
 
 	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/store/sqlitecopy"
 )
@@ -138,9 +139,10 @@ func (f *file) read(at string, size int64) error {
 // parse makes the rows. Of a file that has many lines at first, only the later lines count.
 func (f *file) parse(content string, from int64) {
 	const seam = 4096 // bytes
-	value := any(content)
+	text, value := content, any(content)
 	if from == 0 {
-		value = decodeDocument(f.path, content)
+		text = string(textfile.Of(f.path, []byte(content)).Data)
+		value = decodeDocument(f.path, text)
 	}
 	if _, isText := value.(string); !isText {
 		f.rows = documentRows(f.path, value)
@@ -148,7 +150,7 @@ func (f *file) parse(content string, from int64) {
 		end := strings.LastIndexByte(content, '\n') + 1
 		f.older, f.seam = from+int64(end), strings.Clone(content[max(0, end-seam):end])
 	} else {
-		f.rows, f.lines = lineRows(content, f.lines)
+		f.rows, f.lines = lineRows(text, f.lines)
 	}
 	f.seen = true
 }

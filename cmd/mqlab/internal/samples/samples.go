@@ -70,7 +70,7 @@ func parseYAML(text textfile.File) (f File, _ error) {
 	file := source.File{Path: text.Path, Text: string(text.Data)}
 	root, err := source.Decode(file, &f)
 	if err != nil {
-		return f, cmp.Or(text.Conflict(), err)
+		return f, err
 	}
 	if f.Producer != nil && len(f.Producer.Command) == 0 {
 		return f, file.ErrorAt(root.Find("$.producer").Place, "a producer requires a command")

@@ -95,7 +95,7 @@ func IsConfig(path string) bool {
 	return err == nil && (filepath.Base(path) == ConfigFile || testsKey.MatchString(file.Text))
 }
 
-var testsKey = regexp.MustCompile(`(?m)^\x{FEFF}?tests:`)
+var testsKey = regexp.MustCompile(`(?m)^tests:`)
 
 // readTest adds the mistakes of single keys to wrong, and returns the error of the whole test.
 func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) (*testFlags, error) {
