@@ -1,24 +1,28 @@
-// Package dotenv reads the file .env, which many programs load by themselves. Each language has its own dialect,
-// so the parser skips a line that it does not know, and leaves a $ in a password alone.
+// Package dotenv reads the file .env, which many programs load by themselves.
 package dotenv
 
 import (
 	"fmt"
+	"io"
+	"maps"
 	"os"
-	"regexp"
+	"slices"
 	"strings"
+
+	"github.com/compose-spec/compose-go/v2/dotenv"
+	"github.com/sirupsen/logrus"
 
 	"github.com/mqlab/mqlab/internal/textfile"
 )
 
 // Read returns the variables of .env in the working directory, each as NAME=VALUE.
-func Read() []string { return Parse(load()) }
+func Read() []string { return parse(load()) }
 
 // Mentions returns the variables of .env and also its lines, for a search that must miss nothing. A comment may
 // hold a password too, and the program's dialect may take a value literally.
 func Mentions() []string {
 	text := load()
-	texts := Parse(text)
+	texts := parse(text)
 	for line := range strings.Lines(text) {
 		if name, value, ok := strings.Cut(strings.TrimPrefix(line, "export "), "="); ok {
 			value, _, _ = strings.Cut(value, " #")
@@ -44,31 +48,26 @@ func load() string {
 	if info, err := os.Stat(".env"); err != nil || !info.Mode().IsRegular() { // a pipe would block
 		return ""
 	}
-	text, _ := textfile.ReadBytes(".env", largest) // the program could not read it either, or Check has refused it
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text))
+	f, _ := textfile.Read(".env", largest) // the program could not read it either, or Check has refused it
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(f.Data))
 }
 
-// mostExpanded bounds the bytes that references add, because each line can double them. Further references stay as they are.
-const mostExpanded = 256 << 10
-
-// Parse returns the variables in a text, in their order. ${NAME} stands for an earlier variable, except in single quotes.
-func Parse(text string) (variables []string) {
-	line := regexp.MustCompile(`(?m)^\x{FEFF}?[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*=` +
-		`(?:[ \t]*"((?:\\.|[^"\\])*)"|[ \t]*'([^']*)'|(.*?)(?:[ \t]#.*)?$)`)
-	unescape := strings.NewReplacer(`\"`, `"`, `\\`, `\`, `\n`, "\n")
-	reference := regexp.MustCompile(`\$\{[\w.-]+\}`)
-	earlier, room := map[string]string{}, mostExpanded
-	expand := func(name string) string {
-		value, known := earlier[name]
-		if !known || len(value) > room {
-			return name
+// parse returns the variables in a text, sorted by name. The dialect is that of Docker Compose, except that only
+// ${NAME} is a reference: most other loaders leave the $ in a password alone.
+func parse(text string) (variables []string) {
+	const dollar = "\x00" // no variable can hold it
+	text = strings.NewReplacer("${", "${", "$", dollar).Replace(text) + "\n"
+	logrus.SetOutput(io.Discard) // the library warns of each unset variable
+	values, err := dotenv.UnmarshalWithLookup(text, os.LookupEnv)
+	if err != nil { // a line in another dialect must not hide the later ones
+		earlier := func(name string) (string, bool) { value, found := values[name]; return value, found }
+		for line := range strings.Lines(text) {
+			single, _ := dotenv.UnmarshalWithLookup(line, earlier) // empty for such a line
+			maps.Copy(values, single)
 		}
-		room -= len(value)
-		return value
 	}
-	for _, m := range line.FindAllStringSubmatch(text, -1) {
-		value := reference.ReplaceAllStringFunc(unescape.Replace(m[2])+strings.TrimSpace(m[4]), expand) + m[3]
-		variables, earlier["${"+m[1]+"}"] = append(variables, m[1]+"="+value), value
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		variables = append(variables, name+"="+strings.ReplaceAll(values[name], dollar, "$"))
 	}
 	return variables
 }

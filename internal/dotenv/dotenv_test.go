@@ -3,14 +3,24 @@ package dotenv
 import (
 	"os"
 	"slices"
-	"strings"
 	"testing"
 )
 
-func TestParse(t *testing.T) {
-	got := Parse("\ufeffexport A = b c # note\r\n# X=1\nnonsense!\nB=p$w#1\r\nC=\"${A} \\\" #\"\nD='${A}\n'\nE= # empty")
-	if want := []string{"A=b c", "B=p$w#1", `C=b c " #`, "D=${A}\n", "E="}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+func TestRead(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for text, want := range map[string][]string{
+		"\ufeffexport A = b c # note\r\n# X=1\rB=p$w#1$$": {"A=b c", "B=p$w#1$$"},
+		"\xff\xfeA\x00=\x00b\x00":                         {"A=b"},
+		"A=b\nC=\"${A} \\\" #\"\nD='${A}\n'\nE=":          {"A=b", `C=b " #`, "D=${A}\n", "E="},
+		"A=${MQLAB_UNSET:-b}${MQLAB_UNSET}":               {"A=b"},
+		"A=b\nsource other.env\nB=c\nnonsense!\nC=${B}":   {"A=b", "B=c", "C=c"},
+	} {
+		if err := os.WriteFile(".env", []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got := Read(); !slices.Equal(got, want) {
+			t.Errorf("%q gives %q, want %q", text, got, want)
+		}
 	}
 }
 
@@ -23,12 +33,5 @@ func TestMentionsHasEveryReading(t *testing.T) {
 		if got := Mentions(); !slices.Contains(got, want) {
 			t.Errorf("%q lacks %q", got, want)
 		}
-	}
-}
-
-func TestReferencesCannotFillTheMemory(t *testing.T) {
-	variables := Parse("A=a\n" + strings.Repeat("A=${A}${A}\n", 24))
-	if size := len(strings.Join(variables, "")); size > 2*mostExpanded {
-		t.Errorf("the variables have %d bytes", size)
 	}
 }

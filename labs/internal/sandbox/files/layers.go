@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/moby/sys/mountinfo"
 	"golang.org/x/sys/unix"
 
 	"github.com/mqlab/mqlab/internal/confine"
@@ -17,16 +18,13 @@ type mountPoint struct {
 	plain bool // a writable file system on a disk or in memory
 }
 
-func parseMounts(text string) (mounts []mountPoint) {
-	const pathColumn, optionsColumn = 4, 5
-	unescape := strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
-	for line := range strings.Lines(text) {
-		columns := strings.Fields(line)
-		kind := columns[slices.Index(columns, "-")+1]
-		plain := slices.Contains([]string{"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "tmpfs"}, kind)
-		mounts = append(mounts, mountPoint{unescape.Replace(columns[pathColumn]), plain && strings.HasPrefix(columns[optionsColumn], "rw")})
+func readMounts() (mounts []mountPoint, _ error) {
+	all, err := mountinfo.GetMounts(nil)
+	for _, m := range all {
+		plain := slices.Contains([]string{"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "tmpfs"}, m.FSType)
+		mounts = append(mounts, mountPoint{m.Mountpoint, plain && strings.HasPrefix(m.Options, "rw")})
 	}
-	return mounts
+	return mounts, err
 }
 
 // layersBelow returns the largest folders that an overlay can cover. It cannot cover a folder with a mount point
@@ -50,11 +48,10 @@ func layersBelow(dir, working string, mounts []mountPoint) (layers []string) {
 
 // chooseLayers returns the folders to cover, each after the folders that contain it.
 func chooseLayers(working string) ([]string, error) {
-	text, err := os.ReadFile("/proc/self/mountinfo")
+	mounts, err := readMounts()
 	if err != nil {
 		return nil, err
 	}
-	mounts := parseMounts(string(text))
 	tops := []string{"/", "/dev/shm"}
 	if os.Geteuid() != 0 { // such an overlay cannot write below a folder of another owner
 		for _, dir := range []string{working, os.Getenv("HOME"), os.TempDir(), "/var/tmp"} {

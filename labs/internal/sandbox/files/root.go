@@ -61,12 +61,12 @@ func planRoot(mounts []mounted) (layers []string, r *root) {
 
 // newRoot is newOverlay for a container.
 func newRoot(ctx context.Context, parent string) (*overlay, error) {
-	text, err := os.ReadFile("/proc/self/mountinfo")
+	points, err := readMounts()
 	if err != nil {
 		return nil, err
 	}
 	var mounts []mounted
-	for _, m := range parseMounts(string(text)) {
+	for _, m := range points {
 		if info, err := os.Stat(m.path); err == nil { // or else a later mount hides it
 			mounts = append(mounts, mounted{m.path, info.IsDir(), unix.Access(m.path, unix.W_OK) == nil})
 		}
