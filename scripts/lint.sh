@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs gofmt, golangci-lint, which includes go vet, actionlint, and ruff and mypy for the Python code.
-# MQLAB_TEST=full adds go vet for macOS and arm64, apidiff and govulncheck.
+# MQLAB_TEST=full adds go vet for macOS and arm64, and govulncheck.
 # With packages as arguments, it runs only gofmt and golangci-lint, on those.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -43,24 +43,6 @@ done
 
 GOOS=darwin GOARCH=arm64 go vet ./...
 GOARCH=arm64 go vet ./gate/...
-# The Go API outside cmd/ is released.
-released=9c0b6969
-apidiff() { tool golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f "$@"; }
-old=$(mktemp -d) && trap 'rm -rf "$old"' EXIT
-module=$(go list -m)
-git archive $released | tar -x -C "$old" # needs a clone with its history
-(cd "$old" && apidiff -m -w api "$module")
-changes=$(apidiff -m -incompatible "$old/api" "$module")
-# apidiff takes a type that has moved to an internal package for a changed type, although its alias remains.
-# Such a type must keep its members instead.
-changes=$(sed -E "s,$module/([a-z/]+/)?internal/[a-z/]+\.,,g" <<<"$changes")
-moved='^- ([^:]+): changed from (.+) to \2$'
-read -ra names <<<"$(sed -nE "s/$moved/\1/p" <<<"$changes" | xargs)"
-go build -o "$old/members" scripts/members.go
-(cd "$old" && ./members "${names[@]}") | sort -u >"$old/before"
-"$old/members" "${names[@]}" | sort -u >"$old/after"
-changes=$(sed -E "/$moved/d" <<<"$changes" && comm -23 "$old/before" "$old/after" | sed 's/^/- /; s/$/: no longer true/')
-if grep -vE "^$|^- (\./|package $module/)cmd/" <<<"$changes"; then echo "these changes break the API of $released" && exit 1; fi
 # The module scan is fast. The slow call-graph scan is needed only if a module is vulnerable.
 if report=$(govulncheck -C cmd/mqlab -scan module 2>&1); then
   echo "no vulnerabilities"

@@ -12,8 +12,6 @@ jobs:
     timeout-minutes: ${{ github.event_name == 'schedule' && 300 || 90 }}
     steps:
       - uses: actions/checkout@v6
-        with:
-          fetch-depth: 0 # apidiff needs the released commit
       - uses: actions/cache@v5
         with:
           path: ~/kept

@@ -12,6 +12,13 @@ import (
 	"testing"
 )
 
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 // linked returns both sides of a link. Both sides share this machine's ports, so the guest takes the
 // offered port on 127.0.0.1, and the host's server listens on 127.0.0.2.
 func linked(t *testing.T, servers ...string) (host, guest *Link) {

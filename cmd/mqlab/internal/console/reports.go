@@ -27,17 +27,6 @@ func (f *Reports) Flags(c *cobra.Command) {
 	c.Flags().StringVar(&f.json, "json", "", "also write the verdicts to `FILE` as JSON; with -, write JSON to standard output and text to standard error")
 	c.Flags().StringVar(&f.junit, "junit", "", "also write the verdicts to `FILE` as JUnit XML; - works as for --json")
 	c.Flags().StringVar(&f.sarif, "sarif", "", "also write the failures with their source lines to `FILE` as SARIF; - works as for --json")
-	c.Flags().Func("format", "text or json: the former name of --json -", func(format string) error {
-		switch format {
-		case "json":
-			f.json = toOutput
-		case "text":
-		default:
-			return errors.New("the format must be text or json")
-		}
-		return nil
-	})
-	c.Flags().Lookup("format").Hidden = true
 }
 
 // check refuses two reports in the same file.

@@ -289,7 +289,7 @@ func (f *testFlags) scenario(probes []string) labs.Scenario {
 			StopGrace:    source.Duration(f.grace),
 		},
 	}
-	if len(probes) > 1 { // an older mqlab refuses the key, even with an empty list
+	if len(probes) > 1 { // or else a saved lab would show an empty list
 		sc.Test.MoreProbes = probes[1:]
 	}
 	sc.Test.Samples, _ = f.chosenSamples()
