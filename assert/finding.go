@@ -69,3 +69,16 @@ func linesAbout(run *evidence.Run, id string) []Evidence {
 		return l.Get("messageId") != id && l.Get("fault") == ""
 	}))
 }
+
+// OutcomeOf returns the meaning of a finding for a verdict.
+func OutcomeOf(f *evidence.Finding) Outcome {
+	switch {
+	case f.Outcome == evidence.Once, f.Warning:
+		return Held
+	case f.Outcome.Failed():
+		return Violated
+	case f.Outcome == evidence.Inconclusive, f.Required:
+		return Inconclusive
+	}
+	return Skipped
+}

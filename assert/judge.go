@@ -7,19 +7,18 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/assert/internal/verdict"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
 // Outcome is the verdict on an assertion or a run.
-type Outcome = verdict.Outcome
+type Outcome string
 
 // The outcomes. Only Held says that a claim is true.
 const (
-	Held         = verdict.Held
-	Violated     = verdict.Violated
-	Inconclusive = verdict.Inconclusive
-	Skipped      = verdict.Skipped
+	Held         Outcome = "held"
+	Violated     Outcome = "violated"
+	Inconclusive Outcome = "inconclusive"
+	Skipped      Outcome = "skipped"
 )
 
 // Result is a judged assertion.

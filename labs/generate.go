@@ -36,10 +36,9 @@ func (sc *Scenario) Templates() string {
 	return strings.Join(append([]string{sc.template(), sc.Request(), sc.Key}, sc.Headers...), " ")
 }
 
-// Supply returns how many different messages a test has, or 0 if it can make any number. A fixed message needs
-// experiments, in which each fault finds the program without it.
+// Supply returns how many different messages a test has, or 0 if it can make any number.
 func (sc *Scenario) Supply() int {
-	if sc.Way() != InExperiments || sc.Send != "" || HasPlaceholder(sc.Templates()) {
+	if sc.Test == nil || sc.Send != "" || HasPlaceholder(sc.Templates()) {
 		return 0
 	}
 	return max(1, len(sc.Test.Samples))

@@ -20,7 +20,7 @@ const PrivateQueueAdvice = "replace that --reach with a private server, such as 
 // CheckQueue refuses a job queue that can only be on a server of --reach. This is no part of a lab's check, because the
 // saved runs of such tests must still open.
 func (sc *Scenario) CheckQueue() error {
-	if sc.Jobs() && sc.Way() != InPlace && len(sc.Test.Servers) == 0 {
+	if sc.Jobs() && len(sc.Test.Servers) == 0 {
 		return errors.New("a job queue cannot be on a server of --reach, where the worker would take real jobs; " + PrivateQueueAdvice)
 	}
 	return nil

@@ -24,3 +24,6 @@ func (c *checker) copies(t *Test) {
 			"copy: expected a URL that begins with postgres://, mysql://, mongodb:// or redis://, or that of one schema registry")
 	}
 }
+
+// NeedsNewNumbers reports whether each run must send other numbers, because a server of --reach keeps those of earlier runs.
+func (sc *Scenario) NeedsNewNumbers() bool { return sc.Test.Reaches() && sc.Supply() == 0 }

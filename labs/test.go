@@ -53,8 +53,6 @@ type Test struct {
 	Strict        []string         `json:"strict,omitempty" jsonschema:"the hazards effects and broker, if their observations are to be judged too"`
 	Faults        []Injection      `json:"faults,omitempty" jsonschema:"the faults, in order; the instance that recovers from a fault gets the next fault"`
 
-	// InPlace leaves the sandbox out. No flag and no key sets it: only the engine's own tests use the older judge.
-	InPlace bool `json:"-"`
 	// Neighbours names the other containers that count as servers of Reach. The mqlab in the container sets it.
 	Neighbours []string `json:"-"`
 }

@@ -16,7 +16,7 @@ import (
 
 func savedHistory(t *testing.T, name string) string {
 	t.Helper()
-	path, err := filepath.Abs("../../assert/testdata/histories/" + name + ".json")
+	path, err := filepath.Abs("../../assert/verdict/testdata/" + name + ".json")
 	if err != nil {
 		t.Fatal(err)
 	}

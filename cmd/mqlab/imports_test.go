@@ -66,7 +66,7 @@ func allowed() map[string][]string {
 		"mqlab/labs/evidence": {"mqlab/labs", "mqlab/labs/source", "mqlab/brokers"},
 		"mqlab/labs/runner":   {"mqlab/labs", "mqlab/labs/evidence", "mqlab/gate", "mqlab/brokers", "mqlab/brokers/process"},
 		"mqlab/assert": {
-			"mqlab/assert/internal/blame", "mqlab/assert/internal/verdict", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source",
+			"mqlab/assert/blame", "mqlab/assert/internal/verdict", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/history", "mqlab/labs/source",
 		},
 		"mqlab/compose":                {"mqlab/brokers", "mqlab/brokers/process", "mqlab/brokers/standin"},
 		"mqlab/compose/database":       {"mqlab/internal/dbserver", "mqlab/brokers", "mqlab/brokers/process"},
@@ -185,19 +185,19 @@ func allowed() map[string][]string {
 		},
 		"mqlab/labs/explore/plan": {
 			"mqlab/brokers", "mqlab/gate/moment", "mqlab/internal/operation", "mqlab/internal/units", "mqlab/labs",
-			"mqlab/labs/explore/plan/internal/choose", "mqlab/labs/explore/plan/internal/naming", "mqlab/labs/explore/timing",
+			"mqlab/labs/explore/plan/internal/choose", "mqlab/labs/explore/plan/naming", "mqlab/labs/explore/timing",
 			"mqlab/labs/fault", "mqlab/labs/history", "mqlab/labs/source",
 		},
 		"mqlab/labs/explore/plan/internal/choose": {
 			"mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs/explore/timing", "mqlab/labs/fault", "mqlab/labs/history",
 		},
-		"mqlab/labs/explore/plan/internal/naming": {
+		"mqlab/labs/explore/plan/naming": {
 			"mqlab/gate/moment", "mqlab/labs", "mqlab/labs/explore/plan/internal/choose", "mqlab/labs/explore/timing",
 		},
-		"mqlab/assert/internal/blame": {
+		"mqlab/assert/blame": {
 			"mqlab/gate/moment", "mqlab/internal/steps", "mqlab/internal/units", "mqlab/labs/evidence", "mqlab/labs/fault", "mqlab/labs/history",
 		},
-		"mqlab/assert/internal/verdict": {
+		"mqlab/assert/verdict": {
 			"mqlab/internal/steps",
 			"mqlab/gate/moment", "mqlab/internal/units", "mqlab/labs", "mqlab/labs/evidence", "mqlab/labs/fault", "mqlab/labs/history",
 			"mqlab/labs/source",

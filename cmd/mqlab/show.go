@@ -16,6 +16,7 @@ import (
 	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/migrate"
 )
 
 // nearestTwin is the value of --twin when no lab is given.
@@ -39,7 +40,7 @@ func (a *app) showCommand() *cobra.Command {
 		switch file := historyIn(args[0]); {
 		case html != "" && twin != "":
 			return exit.Usagef("--twin compares plans and cannot be combined with --html; use mqlab run LAB LAB --html FILE")
-		case len(args) == 1 && file != "" && !isLabFile(args[0]):
+		case len(args) == 1 && file != "" && !isLabFile(args[0]) && (!isTest(args[0]) || !migrate.NeedsItsReport(file)):
 			return a.showHistory(file, html)
 		case len(args) == 1 && isTest(args[0]):
 			return a.showTest(args[0], html)
@@ -131,7 +132,7 @@ func (a *app) showHistory(file, html string) error {
 	return a.writeHistory(t, html, true)
 }
 
-// showTest is showHistory for the folder of an older mqlab, which has no history.
+// showTest is showHistory for the folder of an older mqlab, whose history is missing or says less than its report.
 func (a *app) showTest(dir, html string) error {
 	d, err := report.LoadTest(dir)
 	switch {
@@ -194,6 +195,6 @@ func outdated(file string) bool {
 	if err != nil {
 		return false
 	}
-	h, err := history.Load(file)
+	h, err := migrate.LoadHistory(file)
 	return err == nil && d.Test.Started.After(h.Course.Started)
 }

@@ -33,11 +33,10 @@ type Fence struct {
 
 	mu      sync.Mutex
 	leads   map[uint16]uint16
-	detours map[uint16]detour // by the port on which the server listens
-	served  map[string]bool   // the addresses that servers have bound
-	own     map[string]bool   // the addresses that programs have bound
-	exact   map[string]bool   // the addresses of served and own, as the kernel has them
-	relays  map[string]bool   // a client may connect to its peer's address again, for example to cancel a query
+	served  map[string]bool // the addresses that servers have bound
+	own     map[string]bool // the addresses that programs have bound
+	exact   map[string]bool // the addresses of served and own, as the kernel has them
+	relays  map[string]bool // a client may connect to its peer's address again, for example to cancel a query
 	allowed map[string]bool
 	refused map[string]bool
 }

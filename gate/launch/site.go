@@ -8,7 +8,7 @@ import (
 	"github.com/mqlab/mqlab/internal/confine"
 )
 
-// site is where the programs behind a fence run: in place, or in a sandbox. It holds all that differs between the two.
+// site is where the programs behind a fence run: on this machine, as a step of a lab does, or in a sandbox. It holds all that differs between the two.
 type site interface {
 	// enclose puts a tested program behind the fence.
 	enclose(l *Launcher, t *tracer.Options, i *instance)
@@ -46,5 +46,5 @@ func (f *Fence) site() site {
 	if f != nil && f.Sandbox != nil {
 		return inSandbox{f}
 	}
-	return inPlace{f}
+	return unconfined{f}
 }

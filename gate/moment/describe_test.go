@@ -84,11 +84,16 @@ func conversations() map[string][][3]string {
 	}
 }
 
+func titleOf(n *Namer, m Moment, data []byte) string {
+	m, _ = n.Describe(m, data)
+	return m.Title
+}
+
 func TestTitles(t *testing.T) {
 	var n Namer
 	for connection, requests := range conversations() {
 		for _, r := range requests {
-			if got := n.Title(Moment{Verb: Send, Connection: connection, Text: r[1], Rest: r[0] == "{}"}, []byte(r[0])); got != r[2] {
+			if got := titleOf(&n, Moment{Verb: Send, Connection: connection, Text: r[1], Rest: r[0] == "{}"}, []byte(r[0])); got != r[2] {
 				t.Errorf("%s: %q is named %q, want %q", connection, r[0], got, r[2])
 			}
 		}
@@ -104,7 +109,7 @@ func FuzzTitle(f *testing.F) {
 		}
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if title := new(Namer).Title(Moment{Verb: Send}, data); !utf8.ValidString(title) {
+		if title := titleOf(new(Namer), Moment{Verb: Send}, data); !utf8.ValidString(title) {
 			t.Errorf("the title %q is no text", title)
 		}
 	})
@@ -116,7 +121,7 @@ func TestTitlesOfAPostgresSession(t *testing.T) {
 		"\x00\x00\x00\x10\x00\x03\x00\x00user\x00a\x00\x00": "the login to PostgreSQL",
 		"X\x00\x00\x00\x04":                                 "the logout from PostgreSQL",
 	} {
-		if got := new(Namer).Title(Moment{Verb: Send}, []byte(data)); got != want {
+		if got := titleOf(new(Namer), Moment{Verb: Send}, []byte(data)); got != want {
 			t.Errorf("%q has the title %q, want %q", data, got, want)
 		}
 	}

@@ -2,7 +2,6 @@ package moment
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -31,25 +30,6 @@ func TestNamesOfRequestsToAQueue(t *testing.T) {
 	} {
 		if m := (Moment{Verb: Send, Text: c.text}).ToQueue([]byte(c.data)); m.Text != want || !m.Chore {
 			t.Errorf("the moment is %+v, want the chore %q", m, want)
-		}
-	}
-}
-
-func TestGraveyards(t *testing.T) {
-	for command, want := range map[string][]string{
-		"ZADD|dead|1|job":                       {"dead"},
-		"LMOVE|jobs|jobs-dlq|LEFT|RIGHT":        {"jobs-dlq"},
-		"EVALSHA|ab|2|q:active|q:failed|failed": {"q:failed"},
-		"EVALSHA|ab|200":                        nil,
-		"INCRBY|stat:failed|1":                  nil,
-		"RPUSH|log|the write has failed":        nil,
-		"SET|last_failed_at|1":                  nil,
-		"SREM|failed|7":                         nil,
-		"PUBLISH|jobs:failed|7":                 nil,
-		"ZADD|deadline|1|7":                     nil,
-	} {
-		if got := (Moment{Verb: Send}).Graveyards(resp(command)); !slices.Equal(got, want) {
-			t.Errorf("%s names %q, want %q", command, got, want)
 		}
 	}
 }
@@ -92,8 +72,7 @@ func TestExpires(t *testing.T) {
 func FuzzRequestsToAQueue(f *testing.F) {
 	f.Add(resp("MULTI", "EVALSHA|ab|9|failed", "LMOVE", "SCRIPT|LOAD", `RPUSH|jobs|{"id": 42}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		m := Moment{Verb: Send}.ToQueue(data)
-		m.Graveyards(data)
+		Moment{Verb: Send}.ToQueue(data)
 		Scripts(data)
 		if i := ClosingBracket(data, "42"); i >= 0 && data[i] != '}' && data[i] != ']' {
 			t.Errorf("%q has no bracket at %d", data, i)

@@ -48,9 +48,16 @@ func requests() map[string]bool {
 	}
 }
 
+// described is Describe for the first write of a connection. A commit there may end any earlier changes.
+func described(m Moment, data []byte) Moment {
+	m, _ = new(Namer).Describe(m, data)
+	m.Reads = m.Reads && !m.Commits()
+	return m
+}
+
 func TestOnlyKnownQueriesRead(t *testing.T) {
 	for data, want := range requests() {
-		if got := (Moment{Verb: Send}).Of([]byte(data)).Reads; got != want {
+		if got := described(Moment{Verb: Send}, []byte(data)).Reads; got != want {
 			t.Errorf("%q reads: %t, want %t", data, got, want)
 		}
 	}
@@ -82,10 +89,10 @@ func FuzzRequests(f *testing.F) {
 		f.Add([]byte(data[:len(data)/2]))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if r, _ := RequestOf(data); r.Left < 0 || (Moment{Verb: "write"}).Of(data).Reads {
+		if r, _ := RequestOf(data); r.Left < 0 || described(Moment{Verb: "write"}, data).Reads {
 			t.Errorf("%q is a read of a file, or has the request %+v", data, r)
 		}
-		Moment{Verb: Send}.Of(data)
+		described(Moment{Verb: Send}, data)
 	})
 }
 

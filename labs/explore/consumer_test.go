@@ -11,7 +11,7 @@ import (
 	"log"
 	"maps"
 	"os"
-	"strconv"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -23,22 +23,24 @@ const envProgram = "CONSUMER_PROGRAM"
 
 const queue = "orders"
 
+// runTests runs the tests in an empty folder.
+func runTests(m *testing.M) {
+	recordings = must(filepath.Abs(recordings))
+	dir := must(os.MkdirTemp("", "engine-"))
+	defer os.RemoveAll(dir) //nolint:errcheck // a temporary folder
+	remove, err := trustBrokerCA()
+	defer remove()
+	check(errors.Join(err, os.Chdir(dir), flag.Set("test.parallel", "4"))) // the tests often wait
+	m.Run()
+}
+
 func TestMain(m *testing.M) {
 	name := os.Getenv(envProgram)
 	if name == "" {
-		parallel := 16
-		if os.Getenv("MQLAB_TEST") == "full" {
-			parallel = 10 // the race detector leaves no processor idle
-		}
-		remove, err := trustBrokerCA()
-		defer remove()
-		if err = errors.Join(err, flag.Set("test.parallel", strconv.Itoa(parallel))); err != nil { // the tests mostly wait
-			panic(err) // no test has begun
-		}
-		m.Run()
+		runTests(m)
 		return
 	}
-	check(os.Chdir(os.Getenv("DIR")))
+	check(errors.Join(os.Chdir(os.Getenv("DIR")), os.Setenv("DIR", "."))) // which the children inherit
 	if name == "kafka/last-in-batch" {
 		lastInBatch()
 	}

@@ -37,7 +37,7 @@ var lifeCycles = map[string]lifeCycle{
 	"waits-for-its-payment":  {paid: addOrder, refunded: refund, way: "refunds", only: "before the ack"},
 	"drops-early-refunds":    {paid: addOrder, refunded: refund, way: "refunds", only: "2 before", reason: "finished in the order 2, 1"},
 	"pays-a-refunded-order": {
-		paid: "REPLACE INTO orders VALUES ('$id', 'paid', $pid)", refunded: refund, only: "sent again", reason: "undone by message 1",
+		paid: "REPLACE INTO orders VALUES ('$id', 'paid', $pid)", refunded: refund, only: "sent again", reason: "finished in the order 2, 1",
 	},
 	"debits-again": {
 		paid: addOrder + "; " + credit + ifNew, refunded: refund + "; " + debit, only: "before the ack",
@@ -86,7 +86,7 @@ func TestLifeCycles(t *testing.T) {
 			sc, at := &test.Lab.Scenario, test.State+"/shop.db"
 			succeed(t, probe.Write(t.Context(), at+": "+shopSchema))
 			sc.Message, sc.Test.Next, sc.Test.Probe = "paid order-{n}", []labs.Next{next}, string(labs.ProbeState)
-			sc.Test.Env = append(sc.Test.Env, "DATABASE="+at)
+			sc.Test.Env = append(sc.Test.Env, "DATABASE=shop.db")
 			test.Setup.Choice = history.Choice{
 				Only: []string{l.only}, Strict: fault.Hazards(), Skip: []fault.Hazard{fault.Instances, fault.Slow}, FailFast: true,
 			}

@@ -60,7 +60,7 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, pool *broke
 	x := experiment.Test{
 		Sandbox:  &privateWorld{Sandbox: box, test: *t, began: began, shared: shared, newNumbers: newNumbers},
 		Scenario: &t.Lab.Scenario, First: first,
-		Failed: t.Failed, Budget: agenda.NewBudget(timing.System{}, t.Setup.Choice.Budget, time.Since(t.Began)), Findings: t.Judge,
+		Failed: t.Failed, Budget: agenda.NewBudget(timing.System{}, t.Setup.Choice.Budget, time.Since(t.Began)),
 		Filter: func() judge.Filter { return shared.Filter(hide) }, Withhold: t.topology.Withhold, Progress: t.Progress,
 		SlowBrokers: pool.isSlow(),
 	}
@@ -74,15 +74,15 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, pool *broke
 	if t.Recording != nil {
 		err = errors.Join(err, json.NewEncoder(t.Recording).Encode(x.Archive))
 	}
-	return &Result{History: result.History, Output: result.Output, Clues: result.Clues}, err
+	return result, err
 }
 
 // JudgeAgain compares the experiments of a test anew, without running anything. It takes the test's history and what
 // Test.Recording has got, and returns the history that the present rules give. Only the same release can read a recording.
-func JudgeAgain(h *history.History, recording io.Reader, findings Judge) (*history.History, error) {
+func JudgeAgain(h *history.History, recording io.Reader) (*history.History, error) {
 	var archive judge.Archive
 	if err := json.NewDecoder(recording).Decode(&archive); err != nil {
 		return nil, fmt.Errorf("read the recording: %w", err)
 	}
-	return archive.JudgeAgain(h, findings)
+	return archive.JudgeAgain(h)
 }

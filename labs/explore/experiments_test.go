@@ -10,98 +10,75 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/brokers/rabbitmq/tap"
-	"github.com/mqlab/mqlab/brokers/standin"
-	fake "github.com/mqlab/mqlab/brokers/standin/amqp"
 	"github.com/mqlab/mqlab/gate/wire"
-	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
-// subjects are the programs whose work a footprint cannot describe. Only the field alone has a verdict.
+// subjects are the programs whose work a footprint cannot describe.
 var subjects = map[string]bookkeeper{
 	"erases-in-two-steps": {
 		older: "WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n LIMIT 500) INSERT INTO attempts SELECT i FROM n",
 		steps: []string{"INSERT INTO orders (id) VALUES ('$id')", "DELETE FROM attempts WHERE id = (SELECT min(id) FROM attempts)"},
-		only:  "before COMMIT (no. 2)", alone: notSafe, reason: "attempts still has 1 row that should be gone",
+		only:  "before COMMIT (no. 2)", verdict: notSafe, reason: "attempts still has 1 row that should be gone",
 	},
 	"gives-back-twice": {
 		steps: []string{addOrder + "; UPDATE accounts SET balance = balance - 100" + ifNew, credit},
-		only:  "before the ack", alone: notSafe, reason: "accounts.balance is 100, not 0",
+		only:  "before the ack", verdict: notSafe, reason: "accounts.balance is 100, not 0",
 	},
 	"sells-out": {
 		steps: []string{"INSERT OR IGNORE INTO orders SELECT '$id', hex(randomblob(8)), $pid WHERE (SELECT count(*) FROM orders) < 4; " +
 			"UPDATE accounts SET balance = (balance + 100) / 2" + ifNew},
-		only: "six messages, before the first ack", alone: safe,
+		only: "six messages, before the first ack", verdict: safe,
 	},
 	"dead-letters-in-a-table": {
-		steps: []string{addOrder}, onError: "INSERT INTO failed VALUES ('$id')", only: "error at create", alone: safe, reason: "was set aside in failed",
+		steps: []string{addOrder}, onError: "INSERT INTO failed VALUES ('$id')", only: "error at create", verdict: safe, reason: "was set aside in failed",
 	},
 	"refunds-a-duplicate": {
-		steps: []string{"INSERT INTO orders (id) VALUES ('$id')"}, journal: "refunds.txt", only: "before the ack", alone: safe,
+		steps: []string{"INSERT INTO orders (id) VALUES ('$id')"}, journal: "refunds.txt", only: "before the ack", verdict: safe,
 	},
 	"skips-by-its-starts": {
-		start: "INSERT INTO attempts VALUES ('start')", alone: notSafe, reason: "orders has no row",
+		start: "INSERT INTO attempts VALUES ('start')", verdict: notSafe, reason: "orders has no row",
 		steps: []string{"INSERT INTO orders (id) SELECT '$id' WHERE (substr('$id', -1) + (SELECT count(*) FROM attempts)) % 2 = 0"},
 	},
 	"fails-to-restart": { // only in a reference, which restarts before its first message
 		start: "INSERT INTO attempts VALUES ('start'); INSERT INTO orders (id) SELECT 'same' FROM attempts " +
 			"WHERE (SELECT count(*) FROM attempts) > 3 AND NOT EXISTS (SELECT 1 FROM orders)",
-		steps: []string{addOrder}, alone: assert.Inconclusive, reason: "the program ends at every restart: ",
+		steps: []string{addOrder}, verdict: assert.Inconclusive, reason: "the program ends at every restart: ",
 	},
-	"pays-seeded-orders": {steps: []string{"UPDATE orders SET status = 'paid' WHERE id = '$id'"}, alone: assert.Inconclusive, reason: "the message changes nothing"},
+	"pays-seeded-orders": {steps: []string{"UPDATE orders SET status = 'paid' WHERE id = '$id'"}, verdict: assert.Inconclusive, reason: "the message changes nothing"},
 }
 
-// ownBroker is a simulated broker that ends with its run.
-type ownBroker struct {
-	fakeBroker
-	close func() error
-}
-
-func (b ownBroker) Release() error { return b.close() }
-
-func newBroker(ctx context.Context) (brokers.Control, wire.Protocol, error) {
-	server, err := fake.Open(ctx, standin.Options{})
-	if err != nil {
-		return nil, wire.Protocol{}, err
-	}
-	address, err := brokers.ParseAddress(server.URL())
-	return ownBroker{fakeBroker{address: address}, sync.OnceValue(server.Close)}, tap.Protocol(), err
-}
-
-// newExperiments also checks that the user's database stays as it is. The sandbox may be a copy of the working folder,
-// so these tests cannot run beside others.
+// newExperiments prepares a test without a probe, and checks that the user's database stays as it is.
 func newExperiments(t *testing.T, name string, b bookkeeper) *Test {
 	t.Helper()
-	test := newTest(t, name)
-	t.Chdir(test.State)
-	succeed(t, probe.Write(t.Context(), "shop.db: "+shopSchema+"; "+b.older))
-	before := need(os.ReadFile("shop.db"))(t)
+	test := newTest(t, name, "DATABASE=shop.db")
+	at := test.State + "/shop.db"
+	succeed(t, probe.Write(t.Context(), at+": "+shopSchema+"; "+b.older))
+	before := need(os.ReadFile(at))(t)
 	t.Cleanup(func() {
-		if !bytes.Equal(before, need(os.ReadFile("shop.db"))(t)) {
+		if !bytes.Equal(before, need(os.ReadFile(at))(t)) {
 			t.Error("the test has changed the user's database")
 		}
 	})
-	settings := test.Lab.Scenario.Test
-	settings.Env, settings.Probe, settings.InPlace = append(settings.Env, "DATABASE=shop.db"), string(labs.ProbeState), false
-	test.Broker, test.NewBroker = ownBroker{test.Broker.(fakeBroker), func() error { return nil }}, newBroker
-	test.Setup.Choice = history.Choice{Only: []string{b.only}, Skip: []fault.Hazard{fault.Instances}, Parallel: 3}
+	test.Setup.Choice = history.Choice{Only: []string{b.only}, Skip: []fault.Hazard{fault.Instances}, Assume: []history.Assumption{}}
 	return test
 }
 
 func TestExperiments(t *testing.T) {
+	t.Parallel()
 	for name, b := range subjects {
 		t.Run(name, func(t *testing.T) {
-			r := expect(t, newExperiments(t, name, b), b.alone)
+			t.Parallel()
+			r := expect(t, newExperiments(t, name, b), b.verdict)
 			r.expectReason(t, b.reason)
 			var gaps []string
 			for _, gap := range r.History.State.Gaps {
@@ -120,8 +97,9 @@ type hangingUp struct{}
 func (hangingUp) FromProgram(context.Context, io.Reader, io.Writer) error { return io.EOF }
 func (hangingUp) FromBroker(context.Context, io.Reader, io.Writer) error  { return io.EOF }
 
-func hangingUpWhen(broken func() bool) func(context.Context) (brokers.Control, wire.Protocol, error) {
-	return func(ctx context.Context) (brokers.Control, wire.Protocol, error) {
+func hangUpWhen(test *Test, broken func() bool) {
+	newBroker := test.NewBroker
+	test.NewBroker = func(ctx context.Context) (brokers.Control, wire.Protocol, error) {
 		control, protocol, err := newBroker(ctx)
 		if broken() {
 			protocol.Tap = func(wire.Watcher, *url.URL, wire.Through) wire.Tap { return hangingUp{} }
@@ -131,6 +109,7 @@ func hangingUpWhen(broken func() bool) func(context.Context) (brokers.Control, w
 }
 
 func TestARunBeginsAgainAfterAFailedStart(t *testing.T) {
+	t.Parallel()
 	const firstReference = 3 // of the brokers
 	for name, c := range map[string]struct {
 		fails   func(broker int32) bool
@@ -141,9 +120,10 @@ func TestARunBeginsAgainAfterAFailedStart(t *testing.T) {
 		"always": {func(broker int32) bool { return broker >= firstReference }, assert.Inconclusive, "its last line: "},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			var started atomic.Int32
 			test := newExperiments(t, "books-once", bookkeepers["books-once"])
-			test.NewBroker = hangingUpWhen(func() bool { return c.fails(started.Add(1)) })
+			hangUpWhen(test, func() bool { return c.fails(started.Add(1)) })
 			r := expect(t, test, c.verdict)
 			r.expectReason(t, c.reason)
 			if c.verdict != safe && len(r.Clues.Errors) == 0 {
@@ -156,13 +136,14 @@ func TestARunBeginsAgainAfterAFailedStart(t *testing.T) {
 // The second fault must be the first run to get a broken broker. So the test has too few faults for a chain, and no crashes,
 // whose search for rare work would run beside the faults.
 func TestAFailedStartIsBlamedOnItsOwnExperiment(t *testing.T) {
+	t.Parallel()
 	const first, second, third = "connection cut", "connection cut after the ack", "connection cut during the work"
 	var broken atomic.Bool
 	test := newExperiments(t, "books-once", bookkeeper{only: first})
 	choice := &test.Setup.Choice
 	choice.Skip, choice.Parallel = append(choice.Skip, fault.Crash), 1
-	test.Progress = func(p Progress) { broken.CompareAndSwap(false, p.Name == second) }
-	test.NewBroker = hangingUpWhen(broken.Load)
+	test.Progress = func(p progress.Progress) { broken.CompareAndSwap(false, p.Name == second) }
+	hangUpWhen(test, broken.Load)
 	want := map[string]evidence.Outcome{
 		"baseline run": evidence.Once, first: evidence.Once, second: evidence.Inconclusive, third: evidence.NotTried,
 	}
@@ -177,8 +158,10 @@ func TestAFailedStartIsBlamedOnItsOwnExperiment(t *testing.T) {
 }
 
 func TestOneFixedMessageIsEnoughToBegin(t *testing.T) {
+	t.Parallel()
 	for name, verdict := range map[string]assert.Outcome{"books-once": safe, "credits-again": notSafe} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			test := newExperiments(t, name, bookkeepers[name])
 			test.Lab.Scenario.Message = "order-17"
 			expect(t, test, verdict).expectReason(t, history.NeedsMessages)
@@ -187,6 +170,7 @@ func TestOneFixedMessageIsEnoughToBegin(t *testing.T) {
 }
 
 func TestLateWorkOfAFixedMessageIsAGap(t *testing.T) {
+	t.Parallel()
 	test := newExperiments(t, "credits-late", bookkeeper{})
 	test.Lab.Scenario.Message, test.Setup.Choice.Dry = "order-17", true
 	if gaps := expect(t, test, safe).History.State.Gaps; len(gaps) == 0 || gaps[0].Place != "accounts" {
@@ -195,25 +179,29 @@ func TestLateWorkOfAFixedMessageIsAGap(t *testing.T) {
 }
 
 func TestSeedOfATruncatedMessageIsNoWork(t *testing.T) {
+	t.Parallel()
 	test := newExperiments(t, "pays-seeded-orders", bookkeeper{only: "truncated"})
 	sc := &test.Lab.Scenario
-	sc.Message, sc.Seed = `{"id":{n}}`, `shop.db: INSERT INTO orders (id) VALUES ('{"id":{n}}')`
+	sc.Message, sc.Seed = `{"id":{n}}`, test.State+`/shop.db: INSERT INTO orders (id) VALUES ('{"id":{n}}')`
 	expect(t, test, safe).expectCauses(t, none)
 }
 
 func TestASeedThatOvertakesAMessageIsNoDefect(t *testing.T) {
+	t.Parallel()
 	test := newExperiments(t, "books-once", bookkeepers["books-once"])
-	test.Lab.Scenario.Seed, test.Setup.Choice.Dry = "shop.db: UPDATE accounts SET balance = 1000", true
+	test.Lab.Scenario.Seed, test.Setup.Choice.Dry = test.State+"/shop.db: UPDATE accounts SET balance = 1000", true
 	if gaps := expect(t, test, safe).History.State.Gaps; len(gaps) != 1 || gaps[0].Place != "accounts.balance" {
 		t.Errorf("the gaps are %v", gaps)
 	}
 }
 
 func TestSavedFaultReplaysItsExperiment(t *testing.T) {
+	t.Parallel()
 	expectCrashBeforeAck(t, newExperiments(t, "credits-again", bookkeeper{}), evidence.Duplicated)
 }
 
 func TestRestartThatErasesTheDataIsNamed(t *testing.T) {
+	t.Parallel()
 	const name = "forgets-earlier-starts"
 	r := expect(t, newExperiments(t, name, bookkeepers[name]), notSafe)
 	if erased := r.History.State.Erased; !slices.Equal(erased, []string{"orders"}) {
@@ -222,16 +210,8 @@ func TestRestartThatErasesTheDataIsNamed(t *testing.T) {
 }
 
 func TestGroupHasOffsetsInEachExperiment(t *testing.T) {
-	const name = "kafka/latest"
-	test := newTopicTest(t, name)
-	t.Chdir(test.State)
-	test.Broker = ownBroker{test.Broker.(fakeBroker), func() error { return nil }}
-	test.NewBroker = func(context.Context) (brokers.Control, wire.Protocol, error) {
-		next := newTopicTest(t, name)
-		return ownBroker{next.Broker.(fakeBroker), func() error { return nil }}, next.Protocol, nil
-	}
-	settings := test.Lab.Scenario.Test
-	settings.Env, settings.Probe, settings.InPlace = append(settings.Env, "DIR=."), string(labs.ProbeState), false
-	test.Setup.Choice = history.Choice{Only: []string{"six messages, before the first ack"}, Parallel: 1}
+	t.Parallel()
+	test := newTopicTest(t, "kafka/latest")
+	test.Setup.Choice = history.Choice{Only: []string{"six messages, before the first ack"}}
 	expect(t, test, safe).expectCauses(t, none)
 }

@@ -68,6 +68,7 @@ func TestRemainsOfAFailedAttemptAreNoFootprint(t *testing.T) {
 func TestProbeVouchesForWorkThatTakesTwoAttempts(t *testing.T) {
 	t.Parallel()
 	test := newTest(t, "requeues-after-the-marker")
+	probeLedger(test)
 	test.Setup.Choice.Dry = true
 	expect(t, test, safe)
 }

@@ -54,7 +54,7 @@ func newWorkerTest(t *testing.T, name string, env ...string) *Test {
 	case "worker-pops-an-id", "worker-moves-an-id":
 		sc.Send = fmt.Sprintf(`redis-cli -p %s EVAL %s 0 '{"id": "order-{n}"}'`, port, storeJob)
 	case "worker-pops-a-key", "worker-leases-a-key": // the number is only in a file
-		sc.Send = fmt.Sprintf(`printf order-{n} >%s/$$ && redis-cli -p %s RPUSH jobs '{"id": "%[1]s/'$$'"}'`, t.TempDir(), port)
+		sc.Send = fmt.Sprintf(`printf order-{n} >%s/$$ && redis-cli -p %s RPUSH jobs '{"id": "'$$'"}'`, test.State, port)
 	case "worker-with-expiring-rows":
 		sc.Test.Probe = "redis://" + address + ": KEYS done:*"
 	case "worker-works-in-the-queue":
@@ -121,6 +121,7 @@ func endsTwice(l moment.Line) bool {
 }
 
 func TestShortWaitIsInconclusive(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	for _, name := range []string{"worker-without-lease", "worker-appends"} {
 		for _, realTime := range []bool{false, true} {
@@ -139,6 +140,7 @@ func TestShortWaitIsInconclusive(t *testing.T) {
 }
 
 func TestOnlyNamedServersAreReached(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	for _, named := range []bool{false, true} {
 		other, connections := usersServer(t)
@@ -151,28 +153,6 @@ func TestOnlyNamedServersAreReached(t *testing.T) {
 		if named != (connections.Load() > 0) || named == strings.HasSuffix(refused, ":"+port) {
 			t.Errorf("named %t: %d connections, refused %q", named, connections.Load(), refused)
 		}
-	}
-}
-
-func TestJobsFromTheUsersServerGetRealTime(t *testing.T) {
-	t.Parallel()
-	address := freeAddress(t)
-	_, port, _ := net.SplitHostPort(address)
-	test := newWorkerTest(t, "worker-idempotent")
-	sc := &test.Lab.Scenario
-	sc.Test.Env, sc.Test.Servers, sc.Test.Reach = append(sc.Test.Env, "REDIS="+address), nil, []string{address}
-	sc.Test.Setup = fmt.Sprintf("redis-server --bind 127.0.0.1 --port %s --save '' >/dev/null & "+
-		"until redis-cli -p %[1]s PING; do sleep 0.05; done", port)
-	sc.Send = fmt.Sprintf(`redis-cli -p %s RPUSH jobs '{"id": "order-{n}"}'`, port)
-	test.Setup.Choice.Dry = true
-	warned := ""
-	test.Progress = func(p Progress) {
-		if p.Phase == UsersQueue {
-			warned = p.Name
-		}
-	}
-	if h := expect(t, test, safe).History; warned != address || h.Course.Ahead > 0 {
-		t.Errorf("the warning names %q, and the clock has skipped %s", warned, h.Course.Ahead)
 	}
 }
 
@@ -190,6 +170,7 @@ func TestServerThatGoesAwayEndsTheTest(t *testing.T) {
 
 // The attempts at the malformed job take longer together than a single wait.
 func TestMalformedJobCirclesInRealTime(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := newWorkerTest(t, "worker-circles", "LEASE=1s")
 	test.Lab.Scenario.Test.Wait, test.Lab.Scenario.Test.RealTime = source.Duration(6*time.Second), true

@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/migrate"
 )
 
 const (
@@ -65,7 +67,7 @@ type judged struct {
 // judgeResult judges a result, and checks that the saved history gives the same findings.
 func judgeResult(t testing.TB, r *Result) *judged {
 	t.Helper()
-	findings := assert.Findings(r.History)
+	findings := verdict.Findings(r.History)
 	for _, f := range findings {
 		t.Logf("%s: %s", f.Fault, &f)
 	}
@@ -77,7 +79,7 @@ func judgeResult(t testing.TB, r *Result) *judged {
 	checkLogKeys(t, r.History)
 	var file bytes.Buffer
 	succeed(t, r.History.JSON(&file))
-	if again := assert.Findings(need(history.Parse(file.Bytes()))(t)); !reflect.DeepEqual(again, findings) {
+	if again := verdict.Findings(need(migrate.ParseHistory(file.Bytes()))(t)); !reflect.DeepEqual(again, findings) {
 		t.Errorf("the saved history gives other findings: %+v", again)
 	}
 	return &judged{Result: r, findings: findings}
@@ -98,10 +100,10 @@ func checkLogKeys(t testing.TB, h *history.History) {
 	}
 }
 
-func (r *judged) expect(t testing.TB, verdict assert.Outcome) *judged {
+func (r *judged) expect(t testing.TB, want assert.Outcome) *judged {
 	t.Helper()
-	if got := assert.Verdict(r.findings); got != verdict {
-		t.Fatalf("the test is %s, want %s", got, verdict)
+	if got := verdict.Of(r.findings); got != want {
+		t.Fatalf("the test is %s, want %s", got, want)
 	}
 	return r
 }
@@ -121,4 +123,14 @@ func (r *judged) expectCauses(t testing.TB, want cause, allowed ...cause) {
 	if !found {
 		t.Errorf("no finding has the cause %v", want)
 	}
+}
+
+// tried names the faults that have run.
+func (r *judged) tried() (faults []string) {
+	for _, t := range r.History.Trials[1:] {
+		if t.NotTried == "" {
+			faults = append(faults, t.Fault.Name)
+		}
+	}
+	return faults
 }

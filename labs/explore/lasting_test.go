@@ -118,6 +118,7 @@ func TestFailuresThatLast(t *testing.T) {
 					shop := newShop(t)
 					test = newTest(t, name, "SHOP="+shop)
 					test.Lab.Scenario.Test.Probe = shop
+					reach(test, shop)
 				}
 				test.Lab.Scenario.Test.Outage = shortOutage
 				test.Setup.Choice = history.Choice{Only: []string{p.only}, FailFast: true}
@@ -133,6 +134,7 @@ func TestFailuresThatLast(t *testing.T) {
 }
 
 func TestLossAfterTheFirstMinuteIsACondition(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := newMockTest(t, "outlasts-a-minute", "https://pay.example.test")
 	test.Setup.Choice = history.Choice{Only: []string{"is away"}, Assume: []history.Assumption{history.ShortOutage}}
@@ -175,6 +177,7 @@ func lastInBatch() {
 }
 
 func TestBadMessageBlocksTheNextBatch(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	for _, only := range []string{"always fails", "truncated"} {
 		t.Run(only, func(t *testing.T) {
@@ -183,6 +186,7 @@ func TestBadMessageBlocksTheNextBatch(t *testing.T) {
 			test := newTopicTest(t, "kafka/last-in-batch", "SHOP="+shop)
 			test.Lab.Scenario.SetMessage(`{"id": "order-{n}"}`)
 			test.Lab.Scenario.Test.Probe = shop
+			reach(test, shop)
 			test.Setup.Choice = history.Choice{Only: []string{only}}
 			trials := expect(t, test, safe).History.Trials
 			if !slices.ContainsFunc(trials, func(trial history.Trial) bool { return trial.Stall != nil }) {
@@ -193,6 +197,7 @@ func TestBadMessageBlocksTheNextBatch(t *testing.T) {
 }
 
 func TestOutageInRealTimeEndsAtItsLimit(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := newMockTest(t, "gives-up-in-an-outage", "https://pay.example.test")
 	sc := &test.Lab.Scenario

@@ -21,6 +21,7 @@ func newMockTest(t *testing.T, program, address string) *Test {
 }
 
 func TestMock(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	for _, address := range []string{"https://pay.example.test", "http://localhost:9"} {
 		for program, verdict := range map[string]assert.Outcome{

@@ -1,16 +1,28 @@
 package explore
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"sync"
 	"time"
 
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/gate/launch"
+	"github.com/mqlab/mqlab/gate/moment"
+	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/caller"
+	"github.com/mqlab/mqlab/labs/explore/progress"
+	"github.com/mqlab/mqlab/labs/explore/sources"
+	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/experiment"
-	"github.com/mqlab/mqlab/labs/internal/inplace/state"
 	"github.com/mqlab/mqlab/labs/internal/run"
+	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -24,34 +36,88 @@ type privateWorld struct {
 }
 
 func (w *privateWorld) Enter(ctx context.Context, use func(context.Context, run.Environment) error) error {
-	t := w.test
+	ctx, leave := w.Context(probe.NotingReads(ctx, w.shared.Probed.Add))
+	defer leave()
+	ctx, release := connect.Keep(ctx)
+	defer release()
+	served, stop := w.whileServed(ctx)
+	err := use(served, w.environment())
+	gone := stop()
+	return cmp.Or(w.Check(ctx), gone, err) // the end of a server comes before any error of the run
+}
+
+// whileServed returns a context that ends when a server has gone away. stop ends the watch, and returns
+// that error even if the server has come back.
+func (w *privateWorld) whileServed(ctx context.Context) (_ context.Context, stop func() error) {
+	ctx, cancel := context.WithCancel(ctx)
+	var gone error
+	var watch sync.WaitGroup
+	watch.Go(func() {
+		defer cancel()
+		for ctx.Err() == nil {
+			if gone = w.Check(ctx); gone != nil {
+				return
+			}
+			select {
+			case <-ctx.Done():
+			case <-time.After(timing.CheckServers):
+			}
+		}
+	})
+	return ctx, func() error {
+		cancel()
+		watch.Wait()
+		return gone
+	}
+}
+
+// environment connects a run to the sandbox.
+func (w *privateWorld) environment() run.Environment {
+	t, sc := w.test, w.test.Lab.Scenario
 	if w.Brokers != nil {
 		t.Broker, t.Protocol = w.Broker()
 	}
-	t.Progress = func(p Progress) {
-		if p.Phase == Warning || p.Phase == Waiting {
-			w.test.Progress(p)
-		}
+	sc.Test = new(*sc.Test)
+	sc.Test.Env, t.Setup.Broker = slices.Concat(sc.Test.Env, w.Env()), t.Broker.Origin()
+	p := new(instances)
+	env := run.Environment{
+		Scenario: &sc, Setup: t.Setup, SentWord: history.Word(t.Driver.SentWord()), Clock: timing.System{}, Fence: w.Fence,
+		Check: probe.Check, Reserve: w.newNumbers, Earlier: t.earlier, Progress: t.Progress, Hide: t.Hide, Began: w.began, Shared: w.shared,
 	}
-	sc, around := t.inside(w.Sandbox, w.began)
-	compareFirst(sc.Test)
-	ctx, leave := w.Context(probe.NotingReads(ctx, w.shared.Probed.Add))
-	defer leave()
-	return around.serve(ctx, func(ctx context.Context) error {
-		env := t.engine(sc, around, sc.Test.Command, w.newNumbers).environment()
-		env.Shared = w.shared
-		return use(ctx, env)
+	if !sc.Test.RealTime {
+		p.clock, env.Time = w.Clock(), p
+		p.skewed.Store(p.clock)
+	}
+	supplier := t.topology.Supplier(&sc, t.Driver, func() brokers.Address { return t.Broker.Origin().Address })
+	env.Source = sources.OnBroker(sources.Config{
+		Scenario: &sc, Driver: t.Driver, Broker: t.Broker, Protocol: t.Protocol, Supplier: supplier, Sends: t.sends,
+		Clock: env.Clock, Time: p.clock, Fence: w.Fence, Patience: run.Patience(&sc), Guessed: w.guessed,
+		OwnsPort: func() bool { return p.launcher.Port() == t.Protocol.Port },
 	})
+	env.Open = func(ctx context.Context, watcher wire.Watcher) (instance.Launcher, error) {
+		l, err := launch.OpenFor(ctx, sc.Test.Command, supplier.Attach(t.Protocol), t.Broker.Origin().Address.URL(), watcher, sc.Test.Env)
+		if err != nil {
+			return nil, err
+		}
+		p.launcher, l.Clock, l.Fence = l, p.clock, w.Fence
+		l.Guessed, l.Missed, l.Keys = w.guessed, t.misses.note, moment.KeysNamed(sc.Test.KeyNames)
+		l.Spare(probe.Servers(sc.Test)...)
+		if err := l.Mock(sc.Test.Mocks); err != nil {
+			l.Close()
+			return nil, err
+		}
+		return l, nil
+	}
+	env.Read = p.read
+	env.Call = func(ctx context.Context, f labs.Fixture, g caller.Guide) error {
+		return caller.Call(ctx, f, sc.Test.Env, punctual{g, p.skewed.Load(), w.Fence})
+	}
+	return env
 }
 
-// compareFirst makes the comparison with a reference the first probe. The user's probes count on top of it.
-func compareFirst(test *labs.Test) {
-	const comparison = string(labs.ProbeState)
-	others := slices.Concat([]string{test.Probe}, test.MoreProbes)
-	test.Probe, test.MoreProbes = comparison, slices.DeleteFunc(others, func(text string) bool { return text == comparison })
+func (w *privateWorld) guessed(port uint16) {
+	w.test.Progress(progress.Progress{Phase: progress.Warning, Name: fmt.Sprintf("no server answers on port %d, so mqlab tries the broker there", port)})
 }
-
-func (*privateWorld) Footprint(p *run.Parts) run.Footprint { return state.New(p) }
 
 func (w *privateWorld) Ahead() time.Duration { return w.Clock().Ahead() }
 

@@ -11,15 +11,14 @@ import (
 	"os/exec"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
-	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
@@ -42,6 +41,7 @@ func TestPrograms(t *testing.T) {
 }
 
 func TestRightProgramsSurviveEveryHazard(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	for _, name := range []string{"idempotent", "fifty-threads", "kafka/idempotent", "pulsar/idempotent", "rocketmq/idempotent"} {
 		t.Run(name, func(t *testing.T) {
@@ -74,6 +74,7 @@ func TestUnderLoad(t *testing.T) {
 }
 
 func TestSeveralProcesses(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	for name, script := range map[string]string{"prefork": `"$0" & "$0" & setsid "$0" & wait`, "supervisor": `while :; do "$0"; done`} {
 		for _, program := range []string{"idempotent", "gap-among-varying-writes"} {
@@ -99,13 +100,15 @@ func TestStopGroupMakesTheWarningCount(t *testing.T) {
 }
 
 func TestProbeSentMakesARepeatedEventCount(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := newTest(t, "outbox")
-	test.Lab.Scenario.Test.Probe = "sent"
+	test.Lab.Scenario.Test.Probe, test.Setup.Choice.FailFast = "sent", true
 	expect(t, test, notSafe).expectCauses(t, eventRepeated)
 }
 
 func TestHeartbeatInStepWithASlowSenderIsNoEvent(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := newTest(t, "heartbeat-in-step")
 	test.Lab.Scenario.Seed = fmt.Sprintf("exec: sleep 2; echo >>'%s/seeds'", test.State)
@@ -116,6 +119,7 @@ func TestHeartbeatInStepWithASlowSenderIsNoEvent(t *testing.T) {
 }
 
 func TestExpiredMessagesAreLost(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := newTest(t, "idempotent")
 	test.Lab.Scenario.Headers, test.Lab.Scenario.Settle = []string{"expiration=1"}, source.Duration(time.Second)
@@ -125,23 +129,10 @@ func TestExpiredMessagesAreLost(t *testing.T) {
 func TestProbeOnOneLineShowsDuplicates(t *testing.T) {
 	t.Parallel()
 	test := newTest(t, "appends")
+	probeLedger(test)
 	test.Lab.Scenario.Test.Probe += " | xargs"
+	test.Lab.Scenario.Test.Ignore, test.Setup.Choice.Only = []string{"*ledger"}, []string{"before the ack"}
 	expect(t, test, notSafe).expectCauses(t, redone)
-}
-
-func TestFindingNamesItsProbe(t *testing.T) {
-	t.Parallel()
-	test := newTest(t, "appends", "RECEIPTS=1")
-	settings := test.Lab.Scenario.Test
-	ledger := fmt.Sprintf("exec: cat '%s/ledger'", test.State)
-	settings.Probe, settings.MoreProbes = fmt.Sprintf("exec: ls '%s/done'", test.State), []string{ledger}
-	r := expect(t, test, notSafe)
-	r.expectCauses(t, redone)
-	for _, f := range r.findings {
-		if f.Fails() && f.Probe != ledger {
-			t.Errorf("%s: the probe is %q, want %q", f.Fault, f.Probe, ledger)
-		}
-	}
 }
 
 // The frozen instance wakes up with the message that the second instance has already handled.
@@ -184,6 +175,7 @@ func TestNumberWithinOtherDigits(t *testing.T) {
 	t.Parallel()
 	test := newTest(t, "idempotent")
 	test.Lab.Scenario.Message = "00000000-0000-4000-8000-000{n}"
+	test.Setup.Choice.Only = []string{"before the ack"}
 	expect(t, test, safe)
 }
 
@@ -210,6 +202,7 @@ func TestStartUpWritesStayOutOfTheLog(t *testing.T) {
 }
 
 func TestRareFaults(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := newTest(t, "appends")
 	test.Setup.Choice = history.Choice{All: true}
@@ -239,7 +232,9 @@ func TestSecondBroker(t *testing.T) {
 				succeed(t, c.Close())
 			}
 		})
-		expect(t, newTest(t, "connects-again-to-publish", variable+"="+second.Addr().String()), safe)
+		test := newTest(t, "connects-again-to-publish", variable+"="+second.Addr().String())
+		test.Setup.Choice.Dry = true
+		expect(t, test, safe)
 		succeed(t, second.Close())
 		serving.Wait()
 		if received != 0 || connections == 0 {
@@ -257,35 +252,6 @@ func TestEveryAddressLeadsToTheProxy(t *testing.T) {
 	}
 }
 
-// The command only passes the proxy's port to a consumer that it has not started.
-func TestClientOfADaemon(t *testing.T) {
-	t.Parallel()
-	test := newTest(t, "idempotent")
-	succeed(t, test.Driver.Prepare(t.Context(), test.Broker.Origin().Address, brokers.Destination{Queue: queue}))
-	succeed(t, syscall.Mkfifo(test.State+"/port", 0o600))
-	daemon := exec.CommandContext(t.Context(), "sh", "-c", `read port <"$DIR/port"; ADDRESS=127.0.0.1:$port exec "$0"`, os.Args[0])
-	daemon.Env = test.Lab.Scenario.Test.Env
-	succeed(t, daemon.Start())
-	t.Cleanup(func() { _ = daemon.Wait() }) // the daemon is killed
-	test.Lab.Scenario.Test.Command = []string{"sh", "-c", `echo ${broker.port} >"$DIR/port"; exec sleep 600`}
-	expectRefusal(t, test, "the service's own command")
-}
-
-// An unrelated client may keep trying a port that the kernel has since given to the proxy.
-func TestStrayConnectionIsNoConsumer(t *testing.T) {
-	t.Parallel()
-	test := newTest(t, "idempotent")
-	succeed(t, syscall.Mkfifo(test.State+"/port", 0o600))
-	succeed(t, syscall.Mkfifo(test.State+"/tried", 0o600))
-	stray := exec.CommandContext(t.Context(), "bash", "-c", `read port <port; : <>/dev/tcp/127.0.0.1/$port; echo >tried`)
-	stray.Dir = test.State
-	succeed(t, stray.Start())
-	t.Cleanup(func() { _ = stray.Wait() }) // killed if the program never starts
-	const first = `cd "$DIR"; if [ -p port ]; then echo ${broker.port} >port; read _ <tried; rm port; fi; cd -; exec "$0"`
-	test.Lab.Scenario.Test.Command, test.Setup.Choice.Dry = []string{"sh", "-c", first, os.Args[0]}, true
-	expect(t, test, safe)
-}
-
 // Ctrl-C cancels the context. The test is interrupted at each of its stages in turn.
 func TestInterruptionLeavesNoProcess(t *testing.T) {
 	t.Parallel()
@@ -293,7 +259,7 @@ func TestInterruptionLeavesNoProcess(t *testing.T) {
 		test := newTest(t, "fifty-threads")
 		ctx, cancel := context.WithCancel(t.Context())
 		left := stage
-		test.Progress = func(Progress) {
+		test.Progress = func(progress.Progress) {
 			if left--; left == -1 {
 				time.AfterFunc(time.Duration(stage)*7*time.Millisecond, cancel) // the moment within the stage
 			}

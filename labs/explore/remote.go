@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/baseline"
 	"github.com/mqlab/mqlab/labs/internal/run/sourcelines"
@@ -26,13 +27,13 @@ type job struct {
 	Setup           history.Setup
 	Lab, Login      string
 	Allowed         []int         // ports of other brokers
-	Earlier, Failed []string      // see Engine
-	Elapsed         time.Duration // as above; the container may have another clock
+	Earlier, Failed []string      // see Test
+	Elapsed         time.Duration // of the budget; the container may have another clock
 }
 
 // question is a message from the container. The host answers each one with a reply.
 type question struct {
-	Progress *Progress
+	Progress *progress.Progress
 	Numbers  int64
 	Result   *Result
 	Failure  string
@@ -174,7 +175,7 @@ func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func
 		Failed:  j.Failed,
 		Began:   time.Now().Add(-j.Elapsed),
 		// The next request for numbers notices a host that has gone.
-		Progress: func(p Progress) { _, _ = h.ask(question{Progress: &p}) },
+		Progress: func(p progress.Progress) { _, _ = h.ask(question{Progress: &p}) },
 	}
 	var last question
 	if err = t.Lab.Decode(); err == nil {
@@ -187,7 +188,7 @@ func Serve(ctx context.Context, conn io.ReadWriter, command []string, equip func
 	}
 	if err == nil {
 		reserve := func(count int64) (int64, error) { return h.ask(question{Numbers: count}) }
-		last.Result, err = t.perform(ctx, command, reserve)
+		last.Result, err = t.perform(ctx, reserve)
 	}
 	if last.Result == nil {
 		last.Failure = err.Error()
@@ -205,7 +206,7 @@ func (t *Test) meetNeighbours(ctx context.Context) error {
 		}
 	}
 	for _, name := range test.Neighbours {
-		t.Progress(Progress{Phase: Sandboxed, Name: fmt.Sprintf("%-9s %s keeps its data from fault to fault, as a server of --reach does; "+
+		t.Progress(progress.Progress{Phase: progress.Sandboxed, Name: fmt.Sprintf("%-9s %s keeps its data from fault to fault, as a server of --reach does; "+
 			"replace a server with --mock %[2]s, and await a job with condition: service_completed_successfully", "reach", name)})
 	}
 	return err

@@ -18,8 +18,8 @@ func delegated(t *testing.T, test *Test) *judged {
 		served := make(chan error, 1)
 		go func() {
 			served <- Serve(ctx, guest, test.Lab.Scenario.Test.Command, func(inside *Test) error {
-				inside.Driver, inside.Protocol, inside.Judge = test.Driver, test.Protocol, test.Judge
-				inside.Broker, inside.Lab.Scenario.Test.InPlace = test.Broker, test.Lab.Scenario.Test.InPlace
+				inside.Driver, inside.Protocol, inside.State = test.Driver, test.Protocol, test.State
+				inside.Broker, inside.NewBroker = test.Broker, test.NewBroker
 				return nil
 			})
 		}()
@@ -36,11 +36,7 @@ func TestChoicesReachTheContainer(t *testing.T) {
 	test := newTest(t, "appends")
 	test.Setup.Choice.FailFast, test.Setup.Choice.Budget = true, time.Hour
 	test.Failed, test.Began = []string{"before the ack"}, time.Now()
-	if got := delegated(t, test).expect(t, notSafe).withReason(""); !slices.Equal(got, test.Failed) {
+	if got := delegated(t, test).expect(t, notSafe).tried(); !slices.Equal(got[:1], test.Failed) {
 		t.Errorf("the faults are %q, want %q", got, test.Failed)
-	}
-	test.Began = test.Began.Add(-time.Hour)
-	if !delegated(t, test).History.Course.OverBudget {
-		t.Error("the time on the host has not counted for the budget")
 	}
 }

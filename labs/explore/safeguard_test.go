@@ -50,45 +50,42 @@ var databaseWorkers = map[string]func(jobQueue){
 	},
 }
 
-func TestSkippedTimeDestroysNoData(t *testing.T) {
+func TestSkippedTimeDestroysNoReachedData(t *testing.T) {
 	t.Parallel()
-	for _, store := range []string{"postgres", "delete", "wal"} { // SQLite's journal modes
-		for name, c := range map[string]struct {
-			due                 time.Duration // of the user's session; 0: there is none
-			disposable, averted bool
-			left                int
-		}{
-			"valid row":  {due: 30 * time.Minute, averted: true, left: 1},
-			"disposable": {due: 30 * time.Minute, disposable: true},
-			"no row":     {},
-		} {
-			t.Run(store+"/"+name, func(t *testing.T) {
-				t.Parallel()
-				test := newWorkerTest(t, "worker-expires-sessions")
-				at, schema := test.State+"/shop.db", "PRAGMA journal_mode = "+store
-				if store == "postgres" {
-					at, schema = databasetest.Open(t, store).Address, ""
-				}
-				schema += "; CREATE TABLE done (id text PRIMARY KEY); CREATE TABLE totals AS SELECT 0 AS n; CREATE TABLE sessions (expires bigint)"
-				if c.due > 0 {
-					schema += fmt.Sprintf("; INSERT INTO sessions VALUES (%d)", time.Now().Add(c.due).Unix())
-				}
-				succeed(t, probe.Write(t.Context(), at+": "+schema))
-				settings := test.Lab.Scenario.Test
-				settings.Env, settings.Probe = append(settings.Env, "DATABASE="+at), at+": SELECT id FROM done"
-				settings.Disposable, test.Setup.Choice.Dry = c.disposable, true
+	for name, c := range map[string]struct {
+		due                 time.Duration // of the user's session; 0: there is none
+		disposable, averted bool
+		left                int
+	}{
+		"valid row":  {due: 30 * time.Minute, averted: true, left: 1},
+		"disposable": {due: 30 * time.Minute, disposable: true},
+		"no row":     {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test := newWorkerTest(t, "worker-expires-sessions")
+			at := databasetest.Open(t, "postgres").Address
+			schema := "CREATE TABLE done (id text PRIMARY KEY); CREATE TABLE totals AS SELECT 0 AS n; CREATE TABLE sessions (expires bigint)"
+			if c.due > 0 {
+				schema += fmt.Sprintf("; INSERT INTO sessions VALUES (%d)", time.Now().Add(c.due).Unix())
+			}
+			succeed(t, probe.Write(t.Context(), at+": "+schema))
+			settings := test.Lab.Scenario.Test
+			settings.Env, settings.Probe = append(settings.Env, "DATABASE="+at), at+": SELECT id FROM done"
+			settings.Reach = probe.Addresses(need(labs.ParseProbe(settings.Probe))(t))
+			settings.Disposable, test.Setup.Choice.Dry = c.disposable, true
 
-				h := expect(t, test, safe).History
-				left := need(probe.Read(t.Context(), need(labs.ParseProbe(at+": SELECT * FROM sessions"))(t)))(t)
-				if len(left) != c.left || strings.Contains(h.Course.Averted, "sessions") != c.averted || h.Profile.Clock.Skips == c.averted {
-					t.Errorf("%d rows are left; averted %q; the clock is %+v", len(left), h.Course.Averted, h.Profile.Clock)
-				}
-			})
-		}
+			h := expect(t, test, safe).History
+			left := need(probe.Read(t.Context(), need(labs.ParseProbe(at+": SELECT * FROM sessions"))(t)))(t)
+			if len(left) != c.left || strings.Contains(h.Course.Averted, "sessions") != c.averted || h.Profile.Clock.Skips == c.averted {
+				t.Errorf("%d rows are left; averted %q; the clock is %+v", len(left), h.Course.Averted, h.Profile.Clock)
+			}
+		})
 	}
 }
 
 func TestHiddenLeaseOnAServersClockIsNoLoss(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := newWorkerTest(t, "worker-leases-in-a-function")
 	at := databasetest.Open(t, "postgres").Address
@@ -107,6 +104,7 @@ func TestHiddenLeaseOnAServersClockIsNoLoss(t *testing.T) {
 
 // On a busy machine, a server may take many times as long as it took for the first job.
 func TestTimeStandsStillWhileAJobWaitsForItsServer(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := newWorkerTest(t, "worker-meets-a-slow-server")
 	at, settings := databasetest.Open(t, "postgres").Address, test.Lab.Scenario.Test

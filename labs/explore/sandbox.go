@@ -3,26 +3,20 @@ package explore
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
-	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
-	"github.com/mqlab/mqlab/labs/servers"
 )
-
-// Sandboxed is the phase of a report about the sandbox. Progress.Name is a line for the user.
-const Sandboxed Phase = "sandbox"
 
 // withSandbox calls use with a sandbox that is set up. c needs only its Brokers and Caches, which may be nil.
 func (t *Test) withSandbox(ctx context.Context, c sandbox.Config, use func(*sandbox.Sandbox) (*Result, error)) (_ *Result, err error) {
 	sc := t.Lab.Scenario
 	t.Progress = oneAtATime(t.Progress)
 	c.Test, c.Seed, c.Login, c.Patience = sc.Test, sc.Seed, t.Protocol.Login, run.Patience(&sc)
-	c.Note = func(line string) { t.Progress(Progress{Phase: Sandboxed, Name: line}) }
+	c.Note = func(line string) { t.Progress(progress.Progress{Phase: progress.Sandboxed, Name: line}) }
 	box, err := sandbox.Open(ctx, c)
 	if err != nil {
 		return nil, err
@@ -41,18 +35,6 @@ func (t *Test) withSandbox(ctx context.Context, c sandbox.Config, use func(*sand
 		err = errors.New("interrupted") // no data stays
 	}
 	return result, err
-}
-
-// inside returns a copy of the scenario for a sandbox, and the surroundings of its program.
-func (t *Test) inside(box *sandbox.Sandbox, began time.Time) (*labs.Scenario, *surroundings) {
-	sc, test := t.Lab.Scenario, *t.Lab.Scenario.Test
-	around := &surroundings{Group: servers.Group{Fence: box.Fence}, began: began, check: box.Check, sandbox: box}
-	if !test.RealTime {
-		around.clock, around.Clock = box.Clock(), box.Clock()
-		around.skewed.Store(around.clock)
-	}
-	test.Env, sc.Test = slices.Concat(test.Env, box.Env()), &test
-	return &sc, around
 }
 
 func (t *Test) setUp(ctx context.Context, box *sandbox.Sandbox) error {
@@ -76,13 +58,13 @@ func (t *Test) setUp(ctx context.Context, box *sandbox.Sandbox) error {
 }
 
 // oneAtATime also drops the notes and the warnings that another world has already made.
-func oneAtATime(report func(Progress)) func(Progress) {
+func oneAtATime(report func(progress.Progress)) func(progress.Progress) {
 	var mu sync.Mutex
 	said := map[string]bool{}
-	return func(p Progress) {
+	return func(p progress.Progress) {
 		mu.Lock()
 		defer mu.Unlock()
-		if p.Phase == Sandboxed || p.Phase == Warning {
+		if p.Phase == progress.Sandboxed || p.Phase == progress.Warning {
 			if said[p.Name] {
 				return
 			}

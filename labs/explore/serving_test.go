@@ -118,6 +118,7 @@ func TestCommandThatHidesAFailureIsRefused(t *testing.T) {
 }
 
 func TestServiceThatPublishesNothingIsNotSafe(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := newServiceTest(t, "publishes-nothing")
 	test.Lab.Scenario.Settle = source.Duration(time.Second / 4)

@@ -3,11 +3,14 @@
 package explore
 
 import (
-	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,9 +20,12 @@ import (
 	"github.com/mqlab/mqlab/brokers/rabbitmq/tap"
 	"github.com/mqlab/mqlab/brokers/standin"
 	fake "github.com/mqlab/mqlab/brokers/standin/amqp"
+	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/progress"
+	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -29,22 +35,77 @@ var onDelivery = labs.Strike{Moment: labs.Moment{Before: "delivery"}}
 // fakeBroker is a simulated broker in this process.
 type fakeBroker struct {
 	brokers.Control
-	address  brokers.Address
-	adopted  bool
-	provider string // default: embedded
+	address brokers.Address
+	close   func() error // may be nil
 }
 
 func (b fakeBroker) Origin() brokers.Origin {
 	return brokers.Origin{
-		Product: "rabbitmq", Provider: cmp.Or(b.provider, "embedded"), Address: b.address, Adopted: b.adopted,
+		Product: "rabbitmq", Provider: "embedded", Address: b.address,
 		Lacks: []brokers.Capability{brokers.Durable},
 	}
 }
 
 func (fakeBroker) Died() <-chan struct{} { return nil }
 
+func (b fakeBroker) Release() error {
+	if b.close == nil {
+		return nil
+	}
+	return b.close()
+}
+
+// simulate gives each run of a test a new simulated broker.
+func simulate[S standin.Server](t *testing.T, test *Test, open func(context.Context, standin.Options) (S, error), o standin.Options, protocol func() wire.Protocol) {
+	t.Helper()
+	useBrokers(t, test, protocol, func(ctx context.Context) (fakeBroker, error) {
+		server, err := open(ctx, o)
+		if err != nil {
+			return fakeBroker{}, err
+		}
+		address, err := brokers.ParseAddress(server.URL())
+		return fakeBroker{address: address, close: sync.OnceValue(server.Close)}, err
+	})
+}
+
+// useBrokers gives each run of a test a new broker.
+func useBrokers(t *testing.T, test *Test, protocol func() wire.Protocol, start func(context.Context) (fakeBroker, error)) {
+	t.Helper()
+	test.NewBroker = func(ctx context.Context) (brokers.Control, wire.Protocol, error) {
+		b, err := start(ctx)
+		return b, protocol(), err
+	}
+	first := need(start(t.Context()))(t)
+	t.Cleanup(func() { succeed(t, first.Release()) })
+	test.Broker, test.Protocol = first, protocol()
+}
+
+// reach lets a test use a server outside the sandbox.
+func reach(test *Test, addresses ...string) {
+	for _, address := range addresses {
+		host, _, _ := strings.Cut(strings.TrimPrefix(address, "http://"), "/")
+		test.Lab.Scenario.Test.Reach = append(test.Lab.Scenario.Test.Reach, host)
+	}
+}
+
+// folders numbers the folders of the tests. They lie in the working folder, which is all that some sandboxes can copy.
+var folders atomic.Int32
+
 // full is set if every program gets the whole horizon, and every defective one the faults after its first failure.
 var full = os.Getenv("MQLAB_TEST") == "full"
+
+// probeLedger makes a probe list the work of the usual programs.
+func probeLedger(test *Test) {
+	test.Lab.Scenario.Test.Probe = fmt.Sprintf("exec: cd '%s' && ls done && cat ledger", test.State)
+}
+
+// onlyInFull leaves out a test that costs more than a pull request can afford.
+func onlyInFull(t *testing.T) {
+	t.Helper()
+	if !full {
+		t.Skip("runs with MQLAB_TEST=full")
+	}
+}
 
 // hasSlowTimer reports whether a program needs more than a short horizon.
 func hasSlowTimer(name string) bool {
@@ -62,16 +123,14 @@ func untilItFails(test *Test, companions []cause) *Test {
 func newTest(t *testing.T, name string, env ...string) *Test {
 	t.Helper()
 	short.Skip(t)
-	server, dir := need(fake.Open(t.Context(), standin.Options{}))(t), t.TempDir()
-	t.Cleanup(func() { succeed(t, server.Close()) })
+	dir := fmt.Sprint("case-", folders.Add(1))
 	succeed(t, errors.Join(
-		os.Mkdir(dir+"/done", 0o777), os.Mkdir(dir+"/seen", 0o777), os.WriteFile(dir+"/ledger", nil, 0o666)))
+		os.Mkdir(dir, 0o777), os.Mkdir(dir+"/done", 0o777), os.Mkdir(dir+"/seen", 0o777), os.WriteFile(dir+"/ledger", nil, 0o666)))
 	sc := labs.Scenario{Product: "rabbitmq", Message: "order-{n}", Destination: brokers.Destination{Queue: queue}}
 	sc.Test = &labs.Test{
-		InPlace: true,
 		Command: []string{os.Args[0]},
 		Env:     append(env, envProgram+"="+name, "DIR="+dir, "GORACE=atexit_sleep_ms=0"),
-		Probe:   fmt.Sprintf("exec: cd '%s' && ls done && cat ledger", dir),
+		Probe:   string(labs.ProbeState),
 	}
 	if programs[name].cause.outcome == evidence.Stuck || workers[name].cause == crashLoop {
 		sc.Timeout = source.Duration(15 * time.Second)
@@ -79,22 +138,25 @@ func newTest(t *testing.T, name string, env ...string) *Test {
 	if !full && !hasSlowTimer(name) {
 		sc.Test.Wait = source.Duration(45 * time.Second)
 	}
-	return &Test{
+	test := &Test{
 		Lab:      &labs.Lab{Product: "rabbitmq", Name: "test", Scenario: sc},
 		Setup:    history.Setup{Choice: history.Choice{Skip: beyondCrashes()}},
 		Driver:   rabbitmq.Driver{},
-		Protocol: tap.Protocol(),
-		Broker:   brokerAt(t, server.URL()),
 		State:    dir,
-		Judge:    assert.Findings,
-		Progress: func(Progress) {},
+		Progress: func(progress.Progress) {},
 	}
+	simulate(t, test, fake.Open, standin.Options{}, tap.Protocol)
+	return test
 }
 
-// expect runs a test and checks its verdict.
-func expect(t *testing.T, test *Test, verdict assert.Outcome) *judged {
+// expect runs a test and checks its verdict. Unless the test has its own, it makes every assumption but that of a single
+// instance, so that a hazard with a condition counts only if the test insists on it.
+func expect(t *testing.T, test *Test, want assert.Outcome) *judged {
 	t.Helper()
-	return judgeResult(t, need(test.Run(t.Context()))(t)).expect(t, verdict)
+	if c := &test.Setup.Choice; c.Assume == nil {
+		c.Assume = slices.DeleteFunc(history.Assumptions(), func(a history.Assumption) bool { return a == history.Assumption(fault.Instances) })
+	}
+	return judgeResult(t, need(test.Run(t.Context()))(t)).expect(t, want)
 }
 
 // replay runs a test with the given faults.

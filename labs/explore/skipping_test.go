@@ -12,7 +12,9 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/compose/database/databasetest"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/labs/probe"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
@@ -76,6 +78,7 @@ func TestClockSkipsToASlowSweeper(t *testing.T) {
 }
 
 func TestSweeperOnAServersClock(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	const finishes = "INSERT INTO done SELECT id"
 	for name, c := range map[string]struct {
@@ -93,6 +96,7 @@ func TestSweeperOnAServersClock(t *testing.T) {
 			sc, at := &test.Lab.Scenario, "postgres://postgres@127.0.0.1/postgres"
 			if sc.Test.Servers = []string{"postgres"}; !c.own {
 				sc.Test.Servers, at = nil, databasetest.Open(t, "postgres").Address
+				sc.Test.Reach = probe.Addresses(need(labs.ParseProbe(at + ": SELECT 1"))(t))
 			}
 			sc.Seed = at + ": CREATE TABLE IF NOT EXISTS claims (id text PRIMARY KEY, at timestamptz); CREATE TABLE IF NOT EXISTS done (id text)"
 			sc.Test.Env, sc.Test.Probe = append(sc.Test.Env, "DATABASE="+at), at+": SELECT DISTINCT id FROM done"
@@ -104,6 +108,7 @@ func TestSweeperOnAServersClock(t *testing.T) {
 }
 
 func TestSlowHandlerOnABrokerNamesTheLease(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := newHazardTest(t, "checks-then-appends")
 	test.Setup.Choice.Skip, test.Setup.Choice.Strict, test.Setup.Choice.Only = nil, nil, []string{"slow before"}

@@ -105,6 +105,7 @@ func relayTest(t *testing.T, name string, env ...string) *Test {
 }
 
 func TestNudgesDoNotHideATimerOnTheWallClock(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	if h := expect(t, relayTest(t, "ends-by-the-wall-clock"), safe).History; h.Struck() == nil {
 		t.Error("the wait has ended before the last step")
@@ -112,6 +113,7 @@ func TestNudgesDoNotHideATimerOnTheWallClock(t *testing.T) {
 }
 
 func TestNudgedInstanceGetsItsRealTimeBeforeItEnds(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := relayTest(t, "retries-twice")
 	test.Lab.Scenario.Test.Faults[0].Halt = labs.Strike{Moment: labs.Moment{Before: "write *ledger*"}, How: "fail-write"}
@@ -119,6 +121,7 @@ func TestNudgedInstanceGetsItsRealTimeBeforeItEnds(t *testing.T) {
 }
 
 func TestNudgesFireNoTimeoutOfARequest(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		time.Sleep(untilHead)
@@ -126,10 +129,13 @@ func TestNudgesFireNoTimeoutOfARequest(t *testing.T) {
 		time.Sleep(untilBody)
 	}))
 	defer service.Close()
-	expect(t, relayTest(t, "calls-a-slow-service", "SERVICE="+service.URL+"/"), safe)
+	test := relayTest(t, "calls-a-slow-service", "SERVICE="+service.URL+"/")
+	reach(test, service.URL)
+	expect(t, test, safe)
 }
 
 func TestLongWaitsAreSkipped(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	for name, only := range map[string]string{"outbox": "outage and crash", "retries-after-a-minute": "error at write"} {
 		t.Run(name, func(t *testing.T) {

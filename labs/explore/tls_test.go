@@ -11,14 +11,17 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
+	kafkatap "github.com/mqlab/mqlab/brokers/kafka/tap"
 	pulsartap "github.com/mqlab/mqlab/brokers/pulsar/tap"
 	"github.com/mqlab/mqlab/brokers/rabbitmq/tap"
+	rockettap "github.com/mqlab/mqlab/brokers/rocketmq/tap"
 	"github.com/mqlab/mqlab/brokers/standin"
 	fakepulsar "github.com/mqlab/mqlab/brokers/standin/pulsar"
 	fakerocket "github.com/mqlab/mqlab/brokers/standin/remoting"
@@ -50,20 +53,29 @@ func trustBrokerCA() (remove func(), err error) {
 	return remove, errors.Join(os.WriteFile(file, text, 0o600), os.Setenv("SSL_CERT_FILE", file))
 }
 
-func brokerAt(t testing.TB, address string) fakeBroker {
-	t.Helper()
-	return fakeBroker{address: need(brokers.ParseAddress(address))(t)}
+func brokerAt(address string, release func() error) (fakeBroker, error) {
+	parsed, err := brokers.ParseAddress(address)
+	return fakeBroker{address: parsed, close: sync.OnceValue(release)}, err
 }
 
-// behindTLS puts TLS before a broker. The front passes logins on unchanged.
-func behindTLS(t *testing.T, p wire.Protocol, address string) fakeBroker {
+// behindTLS puts each broker of a test behind TLS.
+func behindTLS(t *testing.T, test *Test, protocol func() wire.Protocol) {
 	t.Helper()
-	p.Certifier = brokerCA
-	u := need(url.Parse(address))(t)
-	front := need(wire.ListenAt(context.WithoutCancel(t.Context()), 0, p, &url.URL{Host: u.Host}, wire.Unwatched{}))(t)
-	t.Cleanup(front.Close)
-	u.Host, u.RawQuery = fmt.Sprint("127.0.0.1:", front.Port()), u.RawQuery+"&tls=true"
-	return brokerAt(t, u.String())
+	start := test.NewBroker
+	useBrokers(t, test, protocol, func(ctx context.Context) (fakeBroker, error) {
+		plain, p, err := start(ctx)
+		if err != nil {
+			return fakeBroker{}, err
+		}
+		p.Certifier = brokerCA
+		u := must(url.Parse(plain.Origin().Address.Secret()))
+		front := must(wire.ListenAt(context.WithoutCancel(ctx), 0, p, &url.URL{Host: u.Host}, wire.Unwatched{}))
+		u.Host, u.RawQuery = fmt.Sprint("127.0.0.1:", front.Port()), u.RawQuery+"&tls=true"
+		return brokerAt(u.String(), func() error {
+			front.Close()
+			return plain.Release()
+		})
+	})
 }
 
 // expectCrashBeforeAck checks the outcome of a single fault.
@@ -85,7 +97,7 @@ func TestTLSOnRabbitMQ(t *testing.T) {
 	t.Parallel()
 	for _, address := range []string{"app:secret@rabbitmq", "mq.example.invalid:31234"} {
 		test := newTest(t, "appends", "TLS=1", "ADDRESS="+address)
-		test.Broker = behindTLS(t, tap.Protocol(), test.Broker.Origin().Address.Secret())
+		behindTLS(t, test, tap.Protocol)
 		expectCrashBeforeAck(t, test, evidence.Duplicated)
 	}
 }
@@ -103,31 +115,29 @@ func TestProgramWithItsOwnCAFile(t *testing.T) {
 
 func TestTLSAndTokenOnPulsar(t *testing.T) {
 	t.Parallel()
-	server := need(fakepulsar.Open(t.Context(), standin.Options{Password: "token"}))(t)
-	t.Cleanup(func() { succeed(t, server.Close()) })
 	test := newTopicTest(t, "pulsar/appends", "TLS=1")
-	test.Broker = behindTLS(t, pulsartap.Protocol(), server.URL())
+	simulate(t, test, fakepulsar.Open, standin.Options{Password: "token"}, pulsartap.Protocol)
+	behindTLS(t, test, pulsartap.Protocol)
 	expectCrashBeforeAck(t, test, evidence.Duplicated)
 }
 
 func TestTLSAndAccessKeyOnRocketMQ(t *testing.T) {
 	t.Parallel()
-	server := need(fakerocket.Open(t.Context(), standin.Options{User: "key", Password: "secret"}))(t)
-	t.Cleanup(func() { succeed(t, server.Close()) })
 	test := newTopicTest(t, "rocketmq/idempotent", "TLS=1")
-	test.Broker = brokerAt(t, server.URL())
+	simulate(t, test, fakerocket.Open, standin.Options{User: "key", Password: "secret"}, rockettap.Protocol)
 	expectCrashBeforeAck(t, test, evidence.Once)
 }
 
 // secureCluster has three Kafka brokers that insist on TLS and SCRAM.
-func secureCluster(t *testing.T) fakeBroker {
-	t.Helper()
-	cluster := need(kfake.NewCluster(kfake.NumBrokers(3), kfake.SeedTopics(3, queue), kfake.EnableSASL(),
+func secureCluster(context.Context) (fakeBroker, error) {
+	cluster := must(kfake.NewCluster(kfake.NumBrokers(3), kfake.SeedTopics(3, queue), kfake.EnableSASL(),
 		kfake.Superuser("SCRAM-SHA-256", "admin", "secret"), kfake.Superuser("SCRAM-SHA-512", "app", "right"),
 		kfake.BrokerConfigs(map[string]string{"group.initial.rebalance.delay.ms": "0"}),
-		kfake.TLS(&tls.Config{Certificates: []tls.Certificate{*need(brokerCA.Issue())(t)}})))(t)
-	t.Cleanup(cluster.Close)
-	return brokerAt(t, "kafka://admin:secret@"+cluster.ListenAddrs()[0]+"?tls=true&sasl=scram-sha-256")
+		kfake.TLS(&tls.Config{Certificates: []tls.Certificate{*must(brokerCA.Issue())}})))
+	return brokerAt("kafka://admin:secret@"+cluster.ListenAddrs()[0]+"?tls=true&sasl=scram-sha-256", func() error {
+		cluster.Close()
+		return nil
+	})
 }
 
 func TestKafkaLogins(t *testing.T) {
@@ -149,10 +159,10 @@ func TestKafkaLogins(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test := newTopicTest(t, "kafka/appends", strings.Fields(c.env)...)
-			test.Protocol.Login = c.login
 			if c.cluster {
-				test.Broker = secureCluster(t)
+				useBrokers(t, test, kafkatap.Protocol, secureCluster)
 			}
+			test.Protocol.Login = c.login
 			if c.refusal != "" {
 				expectRefusal(t, test, c.refusal)
 				return

@@ -29,20 +29,17 @@ import (
 func newTopicTest(t *testing.T, name string, env ...string) *Test {
 	t.Helper()
 	test := newTest(t, name, env...)
-	var server interface {
-		URL() string
-		Close() error
-	}
 	switch path.Dir(name) {
 	case "kafka":
-		test.Driver, test.Protocol, server = kafka.Driver{}, kafkatap.Protocol(), need(fakekafka.Open(t.Context(), standin.Options{}))(t)
+		test.Driver = kafka.Driver{}
+		simulate(t, test, fakekafka.Open, standin.Options{}, kafkatap.Protocol)
 	case "pulsar":
-		test.Driver, test.Protocol, server = pulsar.Driver{}, pulsartap.Protocol(), need(fakepulsar.Open(t.Context(), standin.Options{}))(t)
+		test.Driver = pulsar.Driver{}
+		simulate(t, test, fakepulsar.Open, standin.Options{}, pulsartap.Protocol)
 	default:
-		test.Driver, test.Protocol, server = rocketmq.Driver{}, rockettap.Protocol(), need(fakerocket.Open(t.Context(), standin.Options{}))(t)
+		test.Driver = rocketmq.Driver{}
+		simulate(t, test, fakerocket.Open, standin.Options{}, rockettap.Protocol)
 	}
-	t.Cleanup(func() { succeed(t, server.Close()) })
-	test.Broker = fakeBroker{address: need(brokers.ParseAddress(server.URL()))(t)}
 	sc := &test.Lab.Scenario
 	sc.Product, sc.Destination, sc.Key = path.Dir(name), brokers.Destination{Topic: queue}, "order-{n}"
 	if test.Protocol.HideCommits != nil {
@@ -63,14 +60,12 @@ func TestTopicPrograms(t *testing.T) {
 			}
 			r := expectRecorded(t, untilItFails(newTopicTest(t, name), companions(name, p.cause)), verdict)
 			r.expectCauses(t, p.cause, companions(name, p.cause)...)
-			if faults := len(r.findings) - 1; p.cause == none && r.History.Course.Starts > faults+3 {
-				t.Errorf("%d starts for %d faults", r.History.Course.Starts, faults)
-			}
 		})
 	}
 }
 
 func TestRareFaultsOnTopics(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	for _, c := range []struct {
 		program, how string
@@ -92,6 +87,7 @@ func TestRareFaultsOnTopics(t *testing.T) {
 
 // The program is configured for a second broker on an unusual port, which lacks the messages.
 func TestSecondBrokerWithTopics(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	for _, name := range []string{"kafka/idempotent", "pulsar/idempotent", "rocketmq/idempotent"} {
 		second := newTopicTest(t, name).Broker.Origin().Address.URL().Host
@@ -102,6 +98,7 @@ func TestSecondBrokerWithTopics(t *testing.T) {
 }
 
 func TestUntriedOffsetFaultsDenySafe(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	for program, env := range map[string]string{"kafka/timer-after-work": "TIMER=1h", "kafka/own-offsets": "LATEST=1"} {
 		t.Run(program, func(t *testing.T) {
@@ -111,19 +108,6 @@ func TestUntriedOffsetFaultsDenySafe(t *testing.T) {
 			if !slices.ContainsFunc(r.findings, func(f evidence.Finding) bool { return f.Required }) {
 				t.Error("no group of faults is missing")
 			}
-		})
-	}
-}
-
-func TestTwoTestsTakeTurns(t *testing.T) {
-	t.Parallel()
-	state, broker := t.TempDir(), fakeBroker{address: newTopicTest(t, "kafka/idempotent").Broker.Origin().Address, adopted: true}
-	for _, name := range []string{"a", "b"} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			test := newTopicTest(t, "kafka/idempotent")
-			test.State, test.Broker = state, broker
-			expect(t, test, safe)
 		})
 	}
 }

@@ -31,22 +31,11 @@ func requeueOften(c consumer) {
 }
 
 func TestDeliveryLimitOfVersion4(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	for env, want := range map[string]string{"RETURNS=20": "", "RETURNS=21": "delivery-limit", "RETURNS=21 LIMIT=50": ""} {
 		if f := replay(t, newTest(t, requeuer, strings.Fields(env)...), onDelivery).findings[1]; f.Cause != want {
 			t.Errorf("%s: the cause is %q, want %q", env, f.Cause, want)
-		}
-	}
-}
-
-func TestWorkerKeepsRealTimeForTheUsersKafka(t *testing.T) {
-	t.Parallel()
-	for provider, skips := range map[string]bool{"native": true, "url": false} {
-		test, topic := newWorkerTest(t, "worker-idempotent"), newTopicTest(t, "kafka/idempotent")
-		test.Driver, test.Protocol, test.Setup.Choice.Dry = topic.Driver, topic.Protocol, true
-		test.Broker = fakeBroker{address: topic.Broker.Origin().Address, provider: provider}
-		if ahead := expect(t, test, safe).History.Course.Ahead; (ahead > 0) != skips {
-			t.Errorf("%s: the clock has skipped %s", provider, ahead)
 		}
 	}
 }

@@ -17,6 +17,7 @@ func hasStruck(r *judged, how string) bool {
 }
 
 func TestFailedWrite(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	right := newTest(t, "idempotent")
 	right.Setup.Choice = history.Choice{FailWrites: true, Only: []string{"error at"}}
@@ -46,6 +47,7 @@ func TestSwallowedErrors(t *testing.T) {
 }
 
 func TestConsumerBehindAScriptIsNoWorker(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	test := newTest(t, "idempotent")
 	test.Lab.Scenario.Test.Command = []string{"sh", "-c", `"$0"; exit`, os.Args[0]}

@@ -1,20 +1,34 @@
 package history
 
 import (
-	"errors"
-	"slices"
+	"cmp"
 	"strings"
 
 	"github.com/mqlab/mqlab/labs/evidence"
 )
 
-// Experiment is the result of a trial that has had a world of its own. All such trials send the same messages, so
-// each has its own counts instead of History.Looks.
+// Experiment is a trial with the messages that it has sent.
 type Experiment struct {
-	// Shown holds the counts of each of the user's probes at the end. The first probe is the comparison with a run without
-	// the fault, whose result is in the Differences of the messages. Only earlier releases have written counts for it.
-	Shown []Counts   `json:"shown"`
-	Order [][]string `json:"order,omitempty"` // see History
+	Trial    Trial
+	Messages []Message
+}
+
+// Experiment returns a copy of the trial with an index.
+func (h *History) Experiment(trial int) *Experiment {
+	e := &Experiment{Trial: h.Trials[trial]}
+	for _, m := range h.Messages {
+		if m.Trial == trial {
+			e.Messages = append(e.Messages, m)
+		}
+	}
+	return e
+}
+
+// Counts says how often a probe shows each message, by number.
+type Counts map[string]int
+
+// Comparison is what the comparison with a reference has found beside Message.Differences and Trial.Totals.
+type Comparison struct {
 	// Earlier holds the messages that the program had finished before the fault.
 	Earlier []Message `json:"earlier,omitempty"`
 	// Bookkeeping holds the differences where only the handling of an error writes, and the gaps in counters of IDs.
@@ -26,6 +40,9 @@ type Experiment struct {
 	// Erratic is set if the trial is itself a reference, and lacks work that another reference has.
 	Erratic bool `json:"erratic,omitempty"`
 }
+
+// Compared returns the trial's comparison, which is empty if there has been none.
+func (t *Trial) Compared() Comparison { return *cmp.Or(t.Comparison, new(Comparison)) }
 
 // Event returns the destination of the events that differ, or "".
 func (d Difference) Event() string {
@@ -42,17 +59,6 @@ func ErasedByRestart(places []string) string {
 }
 
 // ErasedAtStart reports whether a finding is the loss of earlier work in a program whose every start erases that work.
-func (h *History) ErasedAtStart(f *evidence.Finding) bool {
-	return h.State.Erased != nil && f.Cause == "erased"
-}
-
-func (e *Experiment) check(probes int) error {
-	switch {
-	case e == nil:
-	case len(e.Shown) != probes, len(e.Order) > probes:
-		return errors.New("the experiment does not match the probes")
-	case slices.ContainsFunc(e.Earlier, func(m Message) bool { return m.Trial != 0 }):
-		return errors.New("an earlier message must belong to trial 0")
-	}
-	return nil
+func (s *State) ErasedAtStart(f *evidence.Finding) bool {
+	return s.Erased != nil && f.Cause == "erased"
 }

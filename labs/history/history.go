@@ -19,10 +19,7 @@ type History struct {
 	Course   Course    `json:"course"`
 	Trials   []Trial   `json:"trials"` // the baseline run comes first
 	Messages []Message `json:"messages,omitempty"`
-	Looks    []Look    `json:"looks,omitempty"`
 	State    State     `json:"state,omitzero"`
-	// Order lists for each probe the messages in the order of their first rows, if the order matters.
-	Order [][]string `json:"order,omitempty"`
 	// Path lists the crash points of a single message in the program's order.
 	Path []Point `json:"path,omitempty"`
 	// Sites holds the source lines of Profile.One, as far as they are known.
@@ -35,8 +32,6 @@ type History struct {
 	Waits []Wait `json:"waits,omitempty"`
 	// Folders names the run folder of each finding, as of the test.
 	Folders []Word `json:"folders,omitempty"`
-	// Reproduction is set if the engine has repeated the first failure.
-	Reproduction *Reproduction `json:"reproduction,omitempty"`
 }
 
 // Setup is the test as the user has described it.
@@ -49,7 +44,7 @@ type Setup struct {
 	Version    string         `json:"mqlab,omitempty"`
 	Client     string         `json:"client,omitempty"`
 	Broker     brokers.Origin `json:"broker,omitzero"`
-	Probes     []Probe        `json:"probes"`
+	Probes     []Probe        `json:"probes,omitempty"` // count on top of the comparison
 	Choice     Choice         `json:"choice,omitzero"`
 	// Emulated says why the program runs in an emulator, where the tracer may miss writes.
 	Emulated string `json:"emulated,omitempty"`
@@ -57,8 +52,6 @@ type Setup struct {
 	ByCommand bool `json:"byCommand,omitempty"`
 	// Lines allows the extra run that finds the source lines.
 	Lines bool `json:"lines,omitempty"`
-	// Scout is set for a baseline run that looks for a probe. Such a history is never saved.
-	Scout bool `json:"scout,omitempty"`
 	// Replay is set if the faults come from a lab. Such a test does not claim to be complete.
 	Replay bool `json:"replay,omitempty"`
 }
@@ -82,21 +75,13 @@ func (s *Setup) CountsEvents() bool {
 	return slices.ContainsFunc(s.Probes, func(p Probe) bool { return p.Kind == labs.ProbeSent })
 }
 
-// ComparesState reports whether every difference in the stores counts, as it does in a test without a probe.
-func (s *Setup) ComparesState() bool {
-	return slices.ContainsFunc(s.Probes, func(p Probe) bool { return p.Kind == labs.ProbeState })
-}
-
-// OnlyEvents reports whether the program's published messages are all that the probes read.
-func (s *Setup) OnlyEvents() bool { return len(s.Probes) == 1 && s.CountsEvents() }
-
 // Stage says how far a test has come.
 type Stage string
 
 // The stages of a test.
 const (
 	Baseline Stage = "baseline" // no fault has begun
-	Faults   Stage = "faults"   // the last look is still to come
+	Faults   Stage = "faults"   // an obstacle has ended the faults
 	Complete Stage = "complete"
 )
 
@@ -111,8 +96,6 @@ type Course struct {
 	OverBudget bool `json:"overBudget,omitempty"`
 	// Shortened is set if the budget has left no time for a fault, or for a measurement from which faults are planned.
 	Shortened bool `json:"shortened,omitempty"`
-	// Looked counts the trials that the first last look has covered.
-	Looked int `json:"looked,omitempty"`
 	// Obstacle is the text of the Obstacle that has ended the test.
 	Obstacle string        `json:"obstacle,omitempty"`
 	Starts   int           `json:"starts,omitempty"`  // of the program
@@ -126,8 +109,6 @@ type Course struct {
 	Horizon Horizon `json:"horizon,omitzero"`
 	// Untried names the distinct units of a message's work at which a crash or an error has not struck.
 	Untried []string `json:"untried,omitempty"`
-	// Unremoved counts the test's messages that stay in a topic, because a foreign message waits before them.
-	Unremoved int `json:"unremoved,omitempty"`
 	// CommitWait is how long the baseline run waits for the program's first commit.
 	CommitWait time.Duration `json:"commitWait,omitempty"`
 	// Unconnected is set if the program has run and never connected to the proxy.
@@ -145,8 +126,6 @@ type Course struct {
 	Supplied []string `json:"supplied,omitempty"`
 	// Averted names the change before which mqlab has put the program back on the real clock.
 	Averted string `json:"averted,omitempty"`
-	// Copies holds for each older file that the program has rewritten where its earlier content is.
-	Copies map[string]string `json:"copies,omitempty"`
 }
 
 // Spent divides the real time of a test.
@@ -184,16 +163,6 @@ func (o Obstacle) Error() string { return o.Err.Error() }
 type Point struct {
 	Name  string `json:"name"`
 	Trial int    `json:"trial,omitempty"` // the crash at this point; 0 if no crash was tried
-}
-
-// Reproduction says which faults bring a trial's failure back.
-type Reproduction struct {
-	Trial  int              `json:"trial"`
-	Faults []labs.Injection `json:"faults"`
-	// Sporadic is set if the failure did not return. Faults then has all faults that have struck.
-	Sporadic bool `json:"sporadic,omitempty"`
-	// NeedsPartitions is set if the failure did not return with all messages in a single partition.
-	NeedsPartitions bool `json:"needsPartitions,omitempty"`
 }
 
 // Struck returns the indexes of the trials whose faults have struck.

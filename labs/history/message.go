@@ -33,11 +33,12 @@ type Message struct {
 	Work      Work `json:"work,omitzero"`
 	Call      Call `json:"call,omitzero"`
 
-	// Differences compares the message's own rows with the footprint. Begun is set if some of that footprint is there.
+	// Differences holds those from the reference that belong to the message. Begun is set if some of its work is there.
 	Differences []Difference `json:"differences,omitempty"`
 	Begun       bool         `json:"begun,omitempty"`
 	// Undone is set if an experiment has left what it would leave without this message, or without a part of its work.
-	// That is right only for a message that has failed for its sender or has been set aside.
+	// That is right only for a message that has failed for its sender or has been set aside. Without a comparison, it
+	// says that the message has not seemed to be done.
 	Undone bool `json:"undone,omitempty"`
 	// Sequence lists the messages of a life cycle, from 1, in the order in which each was last settled.
 	Sequence []int `json:"sequence,omitempty"`
@@ -71,7 +72,6 @@ type Work struct {
 	// Began is the last change for the message before the strike, and Server is where that change went.
 	Began       string `json:"began,omitempty"`
 	Server      string `json:"server,omitempty"`
-	As          Word   `json:"as,omitempty"`          // only the histories of earlier releases have it
 	StoredFirst bool   `json:"storedFirst,omitempty"` // a change had taken effect before the first ack
 	Writes      int    `json:"writes,omitempty"`      // the changes for the message before the first ack
 	// Erred is set if the fault's error came while the message was in hand, and the message had no
@@ -81,12 +81,10 @@ type Work struct {
 	Raced    bool `json:"raced,omitempty"`    // two running instances have changed data for the message
 	Survived bool `json:"survived,omitempty"` // the instance that acknowledged has outlived the trial
 	// Concluded is set if the worker has ended the latest delivery of a job as it ends a finished job.
-	Concluded bool `json:"concluded,omitempty"`
-	Crowded   bool `json:"crowded,omitempty"`  // the worker had other jobs too, whose requests look the same
-	Orphaned  bool `json:"orphaned,omitempty"` // the worker has ended during that delivery
-	// Missed lists the writes that every message of the baseline run got, and this message never got.
-	Missed []string `json:"missed,omitempty"`
-	Posts  []Post   `json:"posts,omitempty"`
+	Concluded bool   `json:"concluded,omitempty"`
+	Crowded   bool   `json:"crowded,omitempty"`  // the worker had other jobs too, whose requests look the same
+	Orphaned  bool   `json:"orphaned,omitempty"` // the worker has ended during that delivery
+	Posts     []Post `json:"posts,omitempty"`
 }
 
 // Post is an HTTP POST or a mail about a message.

@@ -150,7 +150,6 @@ type Rhythm struct {
 
 // Process holds the observations of the program's processes.
 type Process struct {
-	Untraced  string        `json:"untraced,omitempty"`  // why mqlab cannot see the program's writes
 	Mapped    string        `json:"mapped,omitempty"`    // a file that the program writes through memory
 	Signal    Word          `json:"signal,omitempty"`    // stops the program; see StopSignal
 	Grace     time.Duration `json:"grace,omitempty"`     // between the stop signal and SIGKILL
@@ -164,14 +163,6 @@ type Process struct {
 
 // Guesses are the engine's conclusions about the program that may be wrong. Reports show them.
 type Guesses struct {
-	// Only the histories of earlier releases have these six.
-	Publisher string `json:"publisher,omitempty"` // why the program seems to publish events
-	Inbox     bool   `json:"inbox,omitempty"`     // the program stores a message, and works on it after the ack
-	Polls     bool   `json:"polls,omitempty"`     // the program queries its database without a message
-	SlowPolls bool   `json:"slowPolls,omitempty"` // it has done so only when time skipped
-	Abandons  bool   `json:"abandons,omitempty"`  // a crash has left work half done
-	Sweeps    bool   `json:"sweeps,omitempty"`    // the program has finished a message long after its fault
-
 	Deferred   bool `json:"deferred,omitempty"`   // the work appeared only after a restart
 	Exclusive  bool `json:"exclusive,omitempty"`  // a probe works only while the program is down
 	OwnOffsets bool `json:"ownOffsets,omitempty"` // an instance has gone on after uncommitted, finished messages
@@ -199,9 +190,6 @@ func (p *Profile) Bookkeeping(m moment.Moment) bool {
 	elsewhere := func(o moment.Moment) bool { return o.Changes() && o.Target != p.Jobs.Server }
 	return m.Chore || m.Verb == moment.Send && m.Target == p.Jobs.Server && !p.Jobs.Probed && slices.ContainsFunc(p.One, elsewhere)
 }
-
-// Traced reports whether mqlab sees the program's writes.
-func (p *Profile) Traced() bool { return p.Process.Untraced == "" }
 
 // Handling returns the line of a single message without provisional writes. The line ends before
 // a detached ack, because the wait for a timer is no part of the handler.

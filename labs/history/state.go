@@ -4,18 +4,11 @@ import "time"
 
 // State says what mqlab has learned about the program's stores. It holds none of their rows.
 type State struct {
-	// Footprint describes what a message leaves behind without a fault, as in "1 row in payments".
-	Footprint []string `json:"footprint,omitempty"`
-	Exempt    []string `json:"exempt,omitempty"` // the tables of a job queue
-	Gaps      []Gap    `json:"gaps,omitempty"`
+	Exempt []string `json:"exempt,omitempty"` // the tables of a job queue
+	Gaps   []Gap    `json:"gaps,omitempty"`
 	// Compared names the tables, keys, files and events that a message changes, and that mqlab has compared.
 	Compared []string `json:"compared,omitempty"`
-	// Encrypted lists the SQL servers that get a message's work under TLS.
-	Encrypted []string `json:"encrypted,omitempty"`
-	// OneWorld is set if all faults have shared their stores, so that none was compared with a run without it.
-	OneWorld bool `json:"oneWorld,omitempty"`
 
-	// The remaining fields are set only in the sandbox.
 	Masks      []string `json:"masks,omitempty"`      // what is not compared literally, and why
 	Erased     []string `json:"erased,omitempty"`     // the places whose work a mere restart erases
 	Supply     int      `json:"supply,omitempty"`     // see labs.Scenario.Supply
@@ -55,16 +48,12 @@ type Difference struct {
 	Surplus bool `json:"surplus,omitempty"`
 	// Times says how often the work of a message seems to have been done, if an experiment has too much of it. 0 is unknown.
 	Times int `json:"times,omitempty"`
-	// Tied marks a total that changes in the transaction of the probed work, or by a value of the message.
-	Tied bool `json:"tied,omitempty"`
 	// Whole is set if an experiment has a row, a call or an event too many or too few, and not just another value.
 	Whole bool `json:"whole,omitempty"`
 	// Replaced is set if a text differs in more than its numbers, and has not merely grown.
 	Replaced bool `json:"replaced,omitempty"`
 	// FromPool is set if a message has taken a further row of a pool, such as a second seat.
 	FromPool bool `json:"fromPool,omitempty"`
-	// Spare is set if a message without a fault leaves the place empty, like a count of retries.
-	Spare bool `json:"spare,omitempty"`
 	// Want and Got hold a value or a row without and with the fault, cut around the place where they differ. One of
 	// them is empty for a row that only one run has, and both are if Text says all that is known.
 	Want string `json:"want,omitempty"`

@@ -10,21 +10,11 @@ import (
 	"github.com/mqlab/mqlab/labs/fault"
 )
 
-// Harmed returns the first message that has the outcome of a trial's finding, or nil.
-func (h *History) Harmed(trial int, f *evidence.Finding) *Message {
-	ids, e := f.With(f.Outcome), h.Trials[trial].Experiment
-	if ids == nil {
-		return nil
-	}
-	for i, m := range h.Messages {
-		if m.ID == ids[0] && (e == nil || m.Trial == trial) {
-			return &h.Messages[i]
-		}
-	}
-	if e != nil {
-		if i := slices.IndexFunc(e.Earlier, func(m Message) bool { return m.ID == ids[0] }); i >= 0 {
-			return &e.Earlier[i]
-		}
+// Harmed returns the first message that has the outcome of the experiment's finding, or nil.
+func (e *Experiment) Harmed(f *evidence.Finding) *Message {
+	ids, all := f.With(f.Outcome), slices.Concat(e.Messages, e.Trial.Compared().Earlier)
+	if i := slices.IndexFunc(all, func(m Message) bool { return ids != nil && m.ID == ids[0] }); i >= 0 {
+		return &all[i]
 	}
 	return nil
 }
@@ -35,42 +25,35 @@ func (d Difference) StatedBy(f *evidence.Finding) bool {
 }
 
 // DifferencesOf returns the differences that belong to a trial's finding.
-func (h *History) DifferencesOf(trial int, f *evidence.Finding) []Difference {
+func (e *Experiment) DifferencesOf(f *evidence.Finding) []Difference {
 	if f.Outcome == evidence.Stuck {
 		return nil
 	}
-	t := &h.Trials[trial]
+	t := &e.Trial
 	all := slices.Clone(t.Totals)
-	if m := h.Harmed(trial, f); m != nil {
+	if m := e.Harmed(f); m != nil {
 		all = slices.Concat(m.Differences, all)
 	}
 	if f.ExposedBy == "" {
 		return all
 	}
-	if t.Experiment != nil {
-		all = append(all, t.Experiment.Bookkeeping...)
-	}
+	all = append(all, t.Compared().Bookkeeping...)
 	// An observation is about one place, and the trial may have another finding.
 	return slices.DeleteFunc(all, func(d Difference) bool { return !d.StatedBy(f) })
 }
 
 // DamageOf is DifferencesOf with one difference for each further place that the trial has changed. Missing rows, events
 // and calls come first, then extra ones, and then other values.
-func (h *History) DamageOf(trial int, f *evidence.Finding) []Difference {
-	all, e := h.DifferencesOf(trial, f), h.Trials[trial].Experiment
-	if e == nil || f.ExposedBy != "" || f.Outcome == evidence.Stuck {
+func (e *Experiment) DamageOf(f *evidence.Finding) []Difference {
+	all, c := e.DifferencesOf(f), e.Trial.Comparison
+	if c == nil || f.ExposedBy != "" || f.Outcome == evidence.Stuck {
 		return all
 	}
 	var further []Difference
-	for _, m := range h.Messages {
-		if m.Trial == trial {
-			further = append(further, m.Differences...)
-		}
-	}
-	for _, m := range e.Earlier {
+	for _, m := range slices.Concat(e.Messages, c.Earlier) {
 		further = append(further, m.Differences...)
 	}
-	for _, d := range append(further, e.Further...) {
+	for _, d := range append(further, c.Further...) {
 		if !slices.ContainsFunc(all, d.Resembles) {
 			all = append(all, d)
 		}
@@ -95,44 +78,44 @@ func (d Difference) gravity() int {
 }
 
 // Sole returns the message at which a trial's fault was aimed, or nil if it had several.
-func (h *History) Sole(trial int) *Message {
-	t := &h.Trials[trial]
+func (e *Experiment) Sole() *Message {
+	t := &e.Trial
 	if t.Fault.Messages > 1 || t.FaultKind().Doubles {
 		return nil
 	}
-	for i, m := range h.Messages {
+	for i, m := range e.Messages {
 		arrives := func(o moment.Moment) bool { return o.Arrives() && slices.Contains(o.Numbers, m.Number) }
-		if m.Trial == trial && (!slices.ContainsFunc(t.Timeline.Work, moment.Moment.Arrives) || slices.ContainsFunc(t.Timeline.Work, arrives)) {
-			return &h.Messages[i]
+		if !slices.ContainsFunc(t.Timeline.Work, moment.Moment.Arrives) || slices.ContainsFunc(t.Timeline.Work, arrives) {
+			return &e.Messages[i]
 		}
 	}
 	return nil
 }
 
-// Run returns what the program has done in a trial that shows a defect. It is empty for the history of an earlier release.
-func (h *History) Run(trial int) steps.Run {
-	t := &h.Trials[trial]
-	r := steps.Run{Path: h.Profile.One, DetachedAcks: h.Profile.Source.DetachedAcks}
+// Run returns what the program has done in a trial that shows a defect. It is empty unless Timeline.Followed is set.
+func (e *Experiment) Run(p *Profile) steps.Run {
+	t := &e.Trial
+	r := steps.Run{Path: p.One, DetachedAcks: p.Source.DetachedAcks}
 	if !t.Timeline.Followed {
 		return r
 	}
-	r.Before, r.After, r.Last = t.Timeline.Work, t.Timeline.Recovery, t.fateOfStruck(&h.Profile)
-	if m := h.Sole(trial); m != nil {
+	r.Before, r.After, r.Last = t.Timeline.Work, t.Timeline.Recovery, t.fateOfStruck(p)
+	if m := e.Sole(); m != nil {
 		r.Only = m.Number
 	}
 	return r
 }
 
-// BaselineRace returns two handlers that have updated a shared row at once in the baseline run, if that run has left
+// Race returns two handlers that have updated a shared row at once in the baseline run, if that run has left
 // another value there than the same messages leave one by one. A message that lacks a row of its own has another
 // cause, which may also explain that value.
-func (h *History) BaselineRace() (race [2]steps.Attempt, found bool) {
+func (e *Experiment) Race(p *Profile) (race [2]steps.Attempt, found bool) {
 	lacksRow := func(d Difference) bool { return d.Whole && !d.Surplus && d.Event() == "" }
-	if slices.ContainsFunc(h.Messages, func(m Message) bool { return m.Trial == 0 && slices.ContainsFunc(m.Differences, lacksRow) }) {
+	if slices.ContainsFunc(e.Messages, func(m Message) bool { return slices.ContainsFunc(m.Differences, lacksRow) }) {
 		return race, false
 	}
-	return steps.Overlap(h.Profile.Many, func(table string) bool {
-		return slices.ContainsFunc(h.Trials[0].Totals, func(d Difference) bool { return strings.Contains("."+d.Place, "."+table+".") })
+	return steps.Overlap(p.Many, func(table string) bool {
+		return slices.ContainsFunc(e.Trial.Totals, func(d Difference) bool { return strings.Contains("."+d.Place, "."+table+".") })
 	})
 }
 

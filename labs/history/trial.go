@@ -46,22 +46,22 @@ type Trial struct {
 	Refusals int `json:"refusals,omitempty"`
 	// Held is how long a slow handler was held before its message came again; 0 if the message stayed away.
 	Held time.Duration `json:"held,omitempty"`
-	// Unexcused names a later fault that counts, and that struck while a message of this trial was unfinished.
-	// It is set if this trial's failure would be a condition, and has not returned without that fault.
-	Unexcused string `json:"unexcused,omitempty"`
 	// Overlapped is set if two running instances have both changed data.
 	Overlapped bool   `json:"overlapped,omitempty"`
 	Span       Span   `json:"span,omitzero"`
 	Stall      *Stall `json:"stall,omitempty"`
-	// Totals holds the shared totals that do not match the trial's work, and Breach describes an invariant that it has broken.
+	// Totals holds the differences that belong to no single message, and Breach describes an invariant that it has broken.
 	Totals []Difference `json:"totals,omitempty"`
 	Breach string       `json:"breach,omitempty"`
 	// Unmarked counts the publishes that mention no message, by destination.
 	Unmarked Events `json:"unmarked,omitempty"`
 	// Redelivered lists the messages of earlier trials whose latest delivery came during this trial.
 	Redelivered []string `json:"redelivered,omitempty"`
-	// Experiment is set in the sandbox.
-	Experiment *Experiment `json:"experiment,omitempty"`
+	// Shown holds the counts of each probe at the end. Order lists the messages by their first rows there, if that matters.
+	Shown []Counts   `json:"shown,omitempty"`
+	Order [][]string `json:"order,omitempty"`
+	// Comparison is nil if the fault was not tried, or if the test has ended before its references.
+	Comparison *Comparison `json:"comparison,omitempty"`
 	Timeline   Timeline    `json:"timeline,omitzero"`
 }
 
@@ -79,7 +79,6 @@ const (
 	LeftOutByBudget   = "left out by --budget"
 	LeftOutByFailFast = "left out by --fail-fast"
 	Filtered          = "the members of the group subscribe with different filters, and have missed a message"
-	SharedTopic       = "the fault moves the group's offsets, and the topic gets messages that no test has sent"
 	AlreadyStuck      = "an earlier fault of this hazard has left the program stuck"
 	NeedsMessages     = "needs more messages; put {n} into the message's ID, name that ID with --replace, or give --sample more of them"
 	EndedEarly        = "the test ended early"
@@ -135,13 +134,10 @@ func (t *Trial) FaultKind() *fault.Kind {
 	return kind
 }
 
-// Span places a trial in time, and among the looks.
+// Span places a trial in time.
 type Span struct {
 	Began time.Time `json:"began,omitzero"`
 	Ended time.Time `json:"ended,omitzero"`
-	// LooksBefore and LooksAfter count the looks until the trial's beginning and until its end.
-	LooksBefore int `json:"looksBefore,omitempty"`
-	LooksAfter  int `json:"looksAfter,omitempty"`
 }
 
 // Stall describes a program that has not come to rest in time.

@@ -18,8 +18,8 @@ type recipe struct {
 	otherPorts []int    // these ports lead to the server too
 }
 
-// recipeFor runs a short form in an empty folder.
-func (g *Group) recipeFor(s labs.Server, env []string) (r recipe, err error) {
+// recipeFor runs a short form in an empty folder, which is among the sandbox's files and the same after a restore.
+func recipeFor(s labs.Server, env []string) (r recipe, err error) {
 	switch s.Name {
 	case "nats":
 		r, err = nats()
@@ -31,14 +31,14 @@ func (g *Group) recipeFor(s labs.Server, env []string) (r recipe, err error) {
 	if err != nil {
 		return r, err
 	}
-	r.command, err = g.site().inEmptyFolder(s.Name, r.command)
-	return r, err
+	r.command = fmt.Sprintf(`dir="${TMPDIR:-/tmp}/mqlab-server-%s" && mkdir -p "$dir" && cd "$dir" && %s`, s.Name, r.command)
+	return r, nil
 }
 
 func nats() (recipe, error) {
 	path := installed("nats-server", "/usr/sbin/nats-server")
 	if path == "" {
-		return recipe{}, missing("nats-server", "apt install nats-server, or brew install nats-server")
+		return recipe{}, missing("nats-server", "apt install nats-server")
 	}
 	return recipe{command: "exec " + child.Quote(path) + " --addr 127.0.0.1 --port {port} --jetstream --store_dir ."}, nil
 }

@@ -1,4 +1,4 @@
-// Package servers runs the servers that a tested program needs, such as its Redis.
+// Package servers runs the commands of --server and --setup in a sandbox.
 package servers
 
 import (
@@ -19,27 +19,19 @@ import (
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/child"
-	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
 )
 
 // pollEvery is the pause between two attempts to connect to a starting server.
 const pollEvery = 20 * time.Millisecond
 
-// Group is the running servers of a test. The zero value is ready to use.
+// Group is some running servers, or a set-up.
 type Group struct {
-	// Clock is the clock of the servers and of the set-up, or nil for real time. A server that
-	// cannot run on the clock spoils the clock.
-	Clock *tracer.Clock
-	// Fence gets a lead for each server. The caller must put all programs behind this fence.
-	// Without a fence, or without tracing, each server takes the port that programs expect.
-	Fence *launch.Fence
-	// Login is the USER:PASSWORD with which a program logs in to MongoDB. It may be empty.
-	Login string
+	Clock *tracer.Clock // of the sandbox
+	Fence *launch.Fence // gets a lead for each server
 
-	servers   []*server
-	databases []*privateDatabase
-	cleanups  []func() // run in reverse order
-	env       []string
+	servers  []*server
+	cleanups []func() // run in reverse order
+	env      []string
 }
 
 // server is a running server.
@@ -68,14 +60,6 @@ func (g *Group) environ(test *labs.Test) []string {
 	return (&exec.Cmd{Env: slices.Concat(os.Environ(), test.Env, g.env)}).Environ()
 }
 
-// Start is Serve followed by the set-up, which is not led to any broker. patience bounds each of the two.
-func (g *Group) Start(ctx context.Context, test *labs.Test, patience time.Duration) error {
-	if err := g.Serve(ctx, test, patience); err != nil {
-		return err
-	}
-	return g.setUp(ctx, test, patience)
-}
-
 // Serve starts the servers of a test. patience bounds the whole. The caller must call Stop, also after an error.
 func (g *Group) Serve(ctx context.Context, test *labs.Test, patience time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
@@ -94,14 +78,11 @@ func (g *Group) Serve(ctx context.Context, test *labs.Test, patience time.Durati
 
 // serve starts a server and waits until its port accepts connections.
 func (g *Group) serve(ctx context.Context, wanted labs.Server, test *labs.Test) (err error) {
-	if database.UsualPort(labs.ProbeKind(wanted.Name)) != 0 {
-		return g.serveDatabase(ctx, wanted, test)
-	}
 	s := &server{port: wanted.Port, listen: wanted.Port}
-	if s.recipe, err = g.recipeFor(wanted, g.environ(test)); err != nil {
+	if s.recipe, err = recipeFor(wanted, g.environ(test)); err != nil {
 		return err
 	}
-	if strings.Contains(s.command, labs.PortPlaceholder) && g.Fence != nil && launch.Traceable() == nil {
+	if strings.Contains(s.command, labs.PortPlaceholder) {
 		ports, err := process.FreePorts(1)
 		if err != nil {
 			return err
@@ -121,8 +102,7 @@ func (g *Group) serve(ctx context.Context, wanted labs.Server, test *labs.Test) 
 
 // serves reports whether programs know one of the servers by a port.
 func (g *Group) serves(port int) bool {
-	return slices.ContainsFunc(g.servers, func(s *server) bool { return s.port == port }) ||
-		slices.ContainsFunc(g.databases, func(d *privateDatabase) bool { return d.port == port })
+	return slices.ContainsFunc(g.servers, func(s *server) bool { return s.port == port })
 }
 
 func inUse(port int) error {
@@ -131,9 +111,6 @@ func inUse(port int) error {
 
 // lead makes the ports that programs expect end at a server.
 func (g *Group) lead(s *server) {
-	if g.Fence == nil {
-		return
-	}
 	for _, port := range slices.Concat(s.otherPorts, []int{s.port}) {
 		if port == s.port || !g.serves(port) {
 			g.Fence.Lead(uint16(port), uint16(s.listen))
@@ -141,42 +118,28 @@ func (g *Group) lead(s *server) {
 	}
 }
 
-// launch runs a server on the clock if that is possible, and otherwise in real time.
-func (g *Group) launch(ctx context.Context, s *server, env []string) (err error) {
+// launch runs a server on the clock.
+func (g *Group) launch(ctx context.Context, s *server, env []string) error {
 	command := strings.ReplaceAll(s.command, labs.PortPlaceholder, strconv.Itoa(s.listen))
-	if g.Clock != nil {
-		obstacle, err := g.launchTraced(ctx, s, command, env)
-		if obstacle != nil {
-			if err := g.site().withoutTracer(s, obstacle); err != nil {
-				return err
-			}
-		}
-		if s.Child != nil {
-			return err
-		}
+	obstacle, err := g.launchTraced(ctx, s, command, env)
+	if obstacle != nil {
+		return fmt.Errorf("it would run outside the sandbox: %w", obstacle)
 	}
-	if s.Child, err = child.Spawn(command, env); err != nil {
-		return err
-	}
-	g.cleanups = append(g.cleanups, s.Stop)
-	return s.await(ctx)
+	return err
 }
 
-// launchTraced leaves s.Child nil if the tracer keeps the server from starting. obstacle is why the
-// server is not on the clock.
+// launchTraced returns an obstacle if the tracer cannot follow the server.
 func (g *Group) launchTraced(ctx context.Context, s *server, command string, env []string) (obstacle, err error) {
-	t := tracer.Options{Env: env, Clock: g.Clock, Bound: func(address string) {
+	t := tracer.Options{Command: []string{command}, Env: env, Clock: g.Clock, Bound: func(address string) {
 		if strings.HasSuffix(address, ":"+strconv.Itoa(s.listen)) {
 			s.bound.Store(true)
 		} else {
 			s.more.Store(true)
 		}
-		if g.Fence != nil {
-			g.Fence.Serve(address)
-		}
+		g.Fence.Serve(address)
 	}}
-	command, done := g.site().confine(ctx, command, &t)
-	if s.Child, obstacle = child.SpawnTraced(command, t, done); obstacle != nil {
+	done := g.Fence.Guide(context.WithoutCancel(ctx), &t)
+	if s.Child, obstacle = child.SpawnTraced(t.Command[0], t, done); obstacle != nil {
 		return obstacle, nil
 	}
 	if err = s.await(ctx); err == nil {
@@ -185,7 +148,6 @@ func (g *Group) launchTraced(ctx context.Context, s *server, command string, env
 	}
 	if obstacle = s.Helper.Refused(); obstacle != nil {
 		s.Stop()
-		s.Child = nil
 		return obstacle, nil
 	}
 	g.cleanups = append(g.cleanups, s.Stop)
@@ -233,11 +195,6 @@ func accepts(ctx context.Context, port int) bool {
 
 // Check returns an error if a server has gone away. The program is then not to blame for its failures.
 func (g *Group) Check(ctx context.Context) error {
-	for _, d := range g.databases {
-		if err := d.check(); err != nil {
-			return err
-		}
-	}
 	for _, s := range g.servers {
 		if !accepts(ctx, s.listen) && ctx.Err() == nil {
 			return errors.Join(goneAway(s.port), s.ending())
@@ -266,10 +223,10 @@ func (s *server) ending() error {
 	return nil
 }
 
-// Stop ends all processes, the latest server first, and removes the data of the short forms.
+// Stop ends all processes, the latest server first.
 func (g *Group) Stop() {
 	for _, cleanup := range slices.Backward(g.cleanups) {
 		cleanup()
 	}
-	g.servers, g.databases, g.cleanups = nil, nil, nil
+	g.servers, g.cleanups = nil, nil
 }

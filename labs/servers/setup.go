@@ -3,38 +3,18 @@ package servers
 import (
 	"context"
 	"fmt"
-	"net/url"
 	"slices"
+	"strings"
 	"time"
 
-	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/child"
 )
 
-// SetUp leads the set-up and the seeds of a test to a broker, and runs the set-up. The group must have a fence.
-func (g *Group) SetUp(ctx context.Context, test *labs.Test, patience time.Duration, p wire.Protocol, broker *url.URL) error {
-	l, err := launch.Open(ctx, p, broker, wire.Unwatched{}, nil)
-	if err != nil {
-		return fmt.Errorf("open the proxy for --setup: %w", err)
-	}
-	g.Fence.Broker = l
-	release := func() {
-		g.Fence.Broker = nil
-		l.Close()
-	}
-	if l.Untraced != nil { // the program's proxy needs the same port
-		defer release()
-	} else {
-		g.cleanups = append(g.cleanups, release)
-	}
-	return g.setUp(ctx, test, patience)
-}
-
-func (g *Group) setUp(ctx context.Context, test *labs.Test, patience time.Duration) error {
+// SetUp runs the set-up of a test.
+func (g *Group) SetUp(ctx context.Context, test *labs.Test, patience time.Duration) error {
 	if test.Setup == "" {
 		return nil
 	}
@@ -63,16 +43,11 @@ func requireAddresses(command string) string {
 
 // run runs a command line to its end. Processes that the command leaves behind run until Stop.
 func (g *Group) run(ctx context.Context, t tracer.Options) (refusal, err error) {
-	if g.site().hasServers() && g.Clock != nil && g.Clock.Err() == nil {
+	if g.Clock.Err() == nil {
 		t.Clock = g.Clock
 	}
-	var c *child.Child
-	if traced := t.Route != nil || t.Clock != nil || g.Fence.Leads(); traced {
-		done := g.Fence.Guide(context.WithoutCancel(ctx), &t)
-		c, err = child.SpawnTraced(t.Command[0], t, done)
-	} else {
-		c, err = child.Spawn(t.Command[0], t.Env)
-	}
+	done := g.Fence.Guide(context.WithoutCancel(ctx), &t)
+	c, err := child.SpawnTraced(t.Command[0], t, done)
 	if err != nil {
 		return nil, err
 	}
@@ -82,8 +57,15 @@ func (g *Group) run(ctx context.Context, t tracer.Options) (refusal, err error) 
 	case <-ctx.Done():
 		return nil, fmt.Errorf("the command has not ended; raise --timeout: %w", ctx.Err())
 	}
-	if c.Helper != nil {
-		refusal = c.Helper.Refused()
+	return c.Helper.Refused(), failureOf(c)
+}
+
+// failureOf adds the output, because the user cannot run the command again to see it.
+func failureOf(c *child.Child) error {
+	const lines = 30
+	err, output := c.Failure(), c.Lines(lines)
+	if err == nil || !strings.Contains(output, "\n") {
+		return err
 	}
-	return refusal, g.site().failureOf(c)
+	return fmt.Errorf("%w; its last lines:\n%s", err, output)
 }

@@ -26,7 +26,6 @@ type guard struct {
 	*harm.Guard
 	stores *store.Stores
 	fence  *launch.Fence
-	box    harm.Sandbox
 	wrote  atomic.Bool // the program has changed some data
 
 	mu      sync.Mutex
@@ -44,18 +43,12 @@ func (p Program) newGuard() *guard {
 			c.Probes = append(c.Probes, parsed)
 		}
 	}
-	g := &guard{stores: store.New(c), fence: p.Fence, box: p.box}
+	g := &guard{stores: store.New(c), fence: p.Fence}
 	g.Guard = harm.New(harm.Config{
-		Began: time.Now(), Locate: g.stores.Locate, Disposable: p.Disposable, State: p.State, Warn: p.warn, Message: p.Message,
+		Began: time.Now(), Locate: g.stores.Locate, Disposable: p.Disposable, Sandbox: p.box, Message: p.Message,
 		Ours: func(text string) bool { return earlier.Find([]byte(text)) != nil },
 	})
 	return g
-}
-
-func (p Program) warn(sentence string) {
-	if p.Console != nil {
-		p.Console.Note("warning: %s", sentence)
-	}
 }
 
 // start starts the program, and kills it before a change that would do harm.
@@ -74,7 +67,7 @@ func (g *guard) start(ctx context.Context, l *launch.Launcher, o launch.Options)
 		if m.Changes() && !m.Datagram && !strings.HasPrefix(m.Target, mock.Prefix) {
 			g.wrote.Store(true)
 		}
-		if _, err := g.Check(ctx, harm.Change{Moment: m, Data: data, Operations: ops, Temporary: g.temporary(m)}.In(g.box)); err != nil {
+		if _, err := g.Check(ctx, harm.Change{Moment: m, Data: data, Operations: ops, Temporary: g.temporary(m)}); err != nil {
 			g.stopped = cmp.Or(g.stopped, err)
 			process.Kill()
 		}

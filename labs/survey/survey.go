@@ -144,7 +144,6 @@ func (p Program) run(ctx context.Context, l *launch.Launcher, g *guard, q quest)
 }
 
 func (p Program) pursue(ctx context.Context, l *launch.Launcher, g *guard, q quest) error {
-	defer g.Copies()
 	for starts := 1; ; starts++ {
 		output := new(sharedTail)
 		learned := l.Learned()

@@ -283,19 +283,10 @@ func (t *tap) note(c *channel, m *amqp.Command, n uint16) {
 	}
 }
 
-// autoAckWatcher is a wire.Watcher that may keep the program from reading a queue with auto-ack.
-type autoAckWatcher interface {
-	AutoAcking(ctx context.Context, queue string) error
-}
-
-// actionFor follows subscriptions with auto-ack, commits, acks and refusals. The result is nil unless the watcher must see the
+// actionFor follows commits, acks and refusals. The result is nil unless the watcher must see the
 // command before the broker does. The caller holds the lock.
 func (t *tap) actionFor(c *channel, m *amqp.Command, to io.Writer) action {
 	switch m.ID {
-	case amqp.BasicConsume, amqp.BasicGet:
-		if w, asks := t.watch.(autoAckWatcher); asks && m.NoAck && !t.subscription(m.Method).Vanishes {
-			return func(ctx context.Context, _ func() error) error { return w.AutoAcking(ctx, m.Queue) }
-		}
 	case amqp.TxCommit:
 		return t.commit(c, to)
 	case amqp.BasicNack, amqp.BasicReject:

@@ -3,26 +3,18 @@ package amqp
 import (
 	"encoding/json"
 	"net/http"
-	"time"
 
 	"github.com/mqlab/mqlab/brokers/internal/simclock"
 	wire "github.com/mqlab/mqlab/brokers/wire/amqp"
 )
 
 // manage serves the management API requests that the driver makes: the lists of exchanges and bindings, and that of queues
-// with their ready and unacknowledged totals. The requests below /mqlab are extensions; see brokers.Clock and brokers.Ager.
+// with their ready and unacknowledged totals. The requests below /mqlab are extensions; see brokers.Clock.
 func (s *Server) manage(w http.ResponseWriter, r *http.Request) {
 	user, password, _ := r.BasicAuth()
 	switch {
 	case !s.allowed(user, password):
 		writeJSON(w, http.StatusUnauthorized, map[string]string{"error": "not_authorized", "reason": "Login failed"})
-	case r.Method == http.MethodPost && r.URL.Path == "/mqlab/age":
-		by, err := time.ParseDuration(r.FormValue("by"))
-		if err != nil {
-			writeJSON(w, http.StatusBadRequest, map[string]string{"error": "bad_request", "reason": err.Error()})
-			return
-		}
-		s.b.age(r.FormValue("queue"), by)
 	case r.Method == http.MethodPost && r.URL.Path == "/"+simclock.Path:
 		by, err := simclock.ParseSkip(r.FormValue(simclock.Param))
 		if err != nil {

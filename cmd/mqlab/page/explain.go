@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -63,7 +63,7 @@ func (t *test) explainJobs() {
 func problems(d *report.Document) (all []string) {
 	for _, r := range d.Runs {
 		f := r.Report.Finding
-		if f.Hazard != "" && d.Test.Hazards != nil && f.Cause != assert.CauseEventRepeated { // stands below its hazard
+		if f.Hazard != "" && d.Test.Hazards != nil && f.Cause != verdict.CauseEventRepeated { // stands below its hazard
 			continue
 		}
 		start := map[evidence.Outcome]string{evidence.Lost: "A message was lost", evidence.Duplicated: "A message was duplicated",

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
 )
@@ -103,7 +103,7 @@ func (d *Document) Defects(test string) (defects []Defect) {
 	return defects
 }
 
-func byGravity(a, b Defect) int { return assert.Gravity(b.Finding) - assert.Gravity(a.Finding) }
+func byGravity(a, b Defect) int { return verdict.Gravity(b.Finding) - verdict.Gravity(a.Finding) }
 
 // urgency puts the failures in the user's code first, because the user can mend those, and the conditions last.
 func (d Defect) urgency() int {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
@@ -123,7 +123,7 @@ func (d *Document) GlanceFor(w io.Writer, screen Width) error {
 
 // repeatsEvent reports whether a finding is only the warning that nearly every publisher gets.
 func repeatsEvent(f *evidence.Finding) bool {
-	return f.Cause == assert.CauseEventRepeated && f.Warning && f.Tolerated+f.Condition == ""
+	return f.Cause == verdict.CauseEventRepeated && f.Warning && f.Tolerated+f.Condition == ""
 }
 
 // Warning describes the repeated events of a test, or returns "".
@@ -174,7 +174,7 @@ func (d *Document) Remarks(h Hazard) (lines []string) {
 			found = append(found, f)
 		}
 	}
-	slices.SortStableFunc(found, func(a, b *evidence.Finding) int { return assert.Gravity(b) - assert.Gravity(a) })
+	slices.SortStableFunc(found, func(a, b *evidence.Finding) int { return verdict.Gravity(b) - verdict.Gravity(a) })
 	for lines = d.absorbed(h); len(found) > 0; {
 		if len(lines) >= mostRemarks {
 			return append(lines, fmt.Sprintf("and %d more; --verbose shows every fault", len(found)))

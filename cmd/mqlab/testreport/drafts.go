@@ -13,7 +13,7 @@ import (
 	"github.com/mqlab/mqlab/labs/source"
 )
 
-// Drafts are the run folders of a test in progress. They stay unsealed, because only the last look
+// Drafts are the run folders of a test in progress. They stay unsealed, because only the whole test
 // decides, and they outlive a test that is killed.
 type Drafts struct {
 	Root  string // of all run folders
@@ -22,7 +22,7 @@ type Drafts struct {
 	dirs  []string
 }
 
-// Add writes the folder of a trial that has just ended. soFar describes its provisional finding.
+// Add writes the folder of a trial that has just ended. soFar is the outcome of its experiment.
 func (d *Drafts) Add(trial history.Trial, soFar string, output map[string]*launch.Tail, filter *secret.Filter) error {
 	f := evidence.Finding{
 		Fault: trial.Fault.Name, Hazard: string(trial.FaultKind().Hazard), How: string(trial.Kind), Where: trial.Where,

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -137,9 +138,6 @@ func (t *Test) hazards() (all []report.Hazard) {
 	for _, h := range fault.Hazards() {
 		sum := t.tally(h)
 		status, text := t.status(h, &sum)
-		if slices.ContainsFunc(t.Findings, func(f evidence.Finding) bool { return f.Provisional && f.Hazard == string(h) }) {
-			text += ", provisional"
-		}
 		all = append(all, report.Hazard{ID: string(h), Status: status, Text: text, Tried: sum.tried})
 	}
 	return all
@@ -185,7 +183,7 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 	case slices.Contains(all.untried, history.EndedEarly):
 		return report.StatusNotTried, "not tried: " + history.EndedEarly
 	case endedEarly(&course):
-		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, assert.WhyInterrupted(&course))
+		return report.StatusNotTried, "not tried: " + cmp.Or(course.Obstacle, verdict.WhyInterrupted(&course))
 	case h == fault.Order && len(p.Next) == 0:
 		return report.StatusNotApplicable, "does not apply: the test has one kind of message (see --next)"
 	case h == fault.Order:
@@ -198,8 +196,6 @@ func (t *Test) withoutFaults(h fault.Hazard, sum *tally) (_ report.Status, text 
 		return all.brokerSoFar(p)
 	case h == fault.Instances && p.Subscription.Alone:
 		return report.StatusOK, "ok: the subscription is exclusive"
-	case !p.Traced():
-		return report.StatusNotTried, "not tried: mqlab does not see the program's writes"
 	}
 	return withoutWrites(h, p)
 }

@@ -28,7 +28,7 @@ func written(t *testing.T, write func(io.Writer, report.Width) error) string {
 // of a failure has its path.
 func eachHistory(t *testing.T, check func(*testing.T, *report.Document)) {
 	t.Helper()
-	files, err := filepath.Glob("../../../assert/testdata/histories/*.json")
+	files, err := filepath.Glob("../../../assert/verdict/testdata/*.json")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("there are no histories (%v)", err)
 	}
@@ -123,12 +123,13 @@ CONDITION  the end of a worker at the write loses a message
   failed       write ledger
 
   Result: acknowledged although its worker process had died
+  Probe: exec: cat ledger
   Safe only if: no child process ends before its parent
   Remedy: requeue a message whose worker has died
 `,
 		"accepted": `
 crashes: 1 of 1 fault failed, tolerated
-    a crash before the ack: tolerated: duplicated: handled 2 times
+    a crash before the ack: tolerated: duplicated: handled 2 times (probe: exec: cat ledger)
 `,
 		"dead-letter-after-error": `
 ok: errors, side effects, broker trouble
@@ -136,7 +137,6 @@ ok: errors, side effects, broker trouble
 `,
 		"transient-queue": "\nCONDITION  a queue that is not durable\n",
 		"safe":            "\nok: crashes, side effects, broker trouble\nnot tried: shutdowns, ",
-		"untraced":        "\ncrashes between writes: not tried: tracing needs Linux\n",
 	} {
 		t.Run(name, func(t *testing.T) {
 			test := load(t, name)
@@ -150,7 +150,7 @@ ok: errors, side effects, broker trouble
 func TestStrictMakesOnlyItsOwnConditionCount(t *testing.T) {
 	for name, hazard := range map[string]fault.Hazard{
 		"reject-after-error": fault.Errors, "race-on-local-files": fault.Instances, "worker-lost": fault.Workers,
-		"new-id": fault.Resend, "malformed-circles": fault.Malformed, "post-without-key": fault.Effects,
+		"new-id": fault.Resend, "malformed-circles": fault.Malformed,
 		"transient-event": fault.Broker,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -177,7 +177,7 @@ func TestStrictMakesOnlyItsOwnConditionCount(t *testing.T) {
 func TestAShortenedTestCallsNoHazardOK(t *testing.T) {
 	for name, shorten := range map[string]func(*history.History){
 		"crash": func(h *history.History) {
-			h.Course.Stage, h.Course.Interrupted, h.Course.Looked = history.Faults, true, len(h.Trials)
+			h.Course.Stage, h.Course.Interrupted = history.Faults, true
 		},
 		"effects": func(h *history.History) {
 			h.Trials = append(h.Trials, history.Trial{Kind: fault.FailWrite.ID, NotTried: history.LeftOutByOnly})

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
@@ -89,7 +90,7 @@ func sumUp(d *report.Document, parts []part) {
 		d.Runs[i].Test = whole.Name // by default each part is named after its own queue
 		t.Findings = append(t.Findings, *r.Report.Finding)
 	}
-	whole.Outcome, whole.Summary, whole.Partial = assert.Verdict(t.Findings), t.summary(), t.partial()
+	whole.Outcome, whole.Summary, whole.Partial = verdict.Of(t.Findings), t.summary(), t.partial()
 	whole.Hazards, whole.Conditions, whole.Compared = t.hazards(), t.conditions(), t.compared()
 	_, whole.Headline = t.headline()
 	if i := slices.IndexFunc(t.Findings, func(f evidence.Finding) bool { return f.Fails() }); i >= 0 {
@@ -118,7 +119,7 @@ func worse(a, b *evidence.Finding) bool {
 	rank := func(f *evidence.Finding) int {
 		return slices.Index([]assert.Outcome{assert.Skipped, assert.Held, assert.Inconclusive, assert.Violated}, assert.OutcomeOf(f))
 	}
-	return cmp.Or(rank(a)-rank(b), assert.Gravity(a)-assert.Gravity(b)) > 0
+	return cmp.Or(rank(a)-rank(b), verdict.Gravity(a)-verdict.Gravity(b)) > 0
 }
 
 // addLimits lets everything that limits the verdict of a part limit the verdict of the whole.

@@ -3,12 +3,11 @@ package testreport
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -39,11 +38,9 @@ func (t *Test) BaselineFailed() bool {
 func (t *Test) Notes() []string {
 	p, c, failed := &t.History.Profile, &t.History.Course, t.BaselineFailed()
 	var s sentences
-	s.add(failed && !p.Traced() && c.Unconnected && !p.Source.OnlyRequests,
-		"the program has not connected to the proxy; --env NAME='${broker.url}' gives it the address")
 	s.add(c.Others > 0, "%d delivered messages had none of this test's numbers; "+
 		"keep {n} readable, and give the test an empty %s of its own", c.Others, p.Source.Noun)
-	s.add(failed && t.Findings[0].Cause == assert.CauseRejected,
+	s.add(failed && t.Findings[0].Cause == verdict.CauseRejected,
 		"the program rejects messages without any fault; check that --message is what the program expects")
 	s.add(p.Rhythm.TooLow,
 		"the program commits an offset that is one too low: each start gets the latest message again")
@@ -52,11 +49,6 @@ func (t *Test) Notes() []string {
 	s.add(p.Subscription.Unread > 0,
 		"the program assigns itself %d of the topic's %d partitions, so mqlab sends only there",
 		p.Subscription.Partitions, p.Subscription.Partitions+p.Subscription.Unread)
-	poisoned := func(t history.Trial) bool { return t.FaultKind().Truncates && t.Stall != nil }
-	s.add(p.Guesses.OwnOffsets && slices.ContainsFunc(t.History.Trials, poisoned),
-		"the program keeps its own offsets, so mqlab cannot move it past the truncated message")
-	s.add(c.Unremoved > 0, "%d of the test's messages stay in %s, perhaps with the truncated one: "+
-		"mqlab cannot move the group past them without skipping a message that no test has sent", c.Unremoved, p.Source.Name)
 	for _, server := range c.Refused {
 		s.add(true, "mqlab refused a connection to %s; if that server is for tests, add --reach %[1]s", server)
 	}
@@ -67,17 +59,12 @@ func (t *Test) Notes() []string {
 		"check the spelling, and that another service declares it", strings.Join(c.Supplied, ", "))
 	s.add(c.Remark != "", "%s", c.Remark)
 	s.add(c.Averted != "", "%s", history.Averted(c.Averted))
-	s = append(s, copyNotes(c.Copies)...)
 	s = append(s, outageNotes(t.History)...)
 	for _, update := range emptyUpdates(p) {
 		s.add(true, "%s changed no row in the baseline run, so the test cannot judge it; "+
 			"if it should change one, check --message or create the row with --seed", update)
 	}
-	s = append(s, stateNotes(t.History)...)
-	r := t.History.Reproduction
-	s.add(r != nil && r.NeedsPartitions,
-		"the first failure needs several partitions; if the topic has a single partition in production, add --partitions 1")
-	return s
+	return append(s, stateNotes(t.History)...)
 }
 
 // emptyUpdates returns the updates on a message's path whose table has never changed, as when the message names an
@@ -101,18 +88,8 @@ func emptyUpdates(p *history.Profile) (updates []string) {
 func guesses(p *history.Profile) []string {
 	g := p.Guesses
 	var s sentences
-	s.add(g.Publisher != "", "The program may publish events, because %s. "+
-		"mqlab waits up to %s for the first event, unless --settle is set.", g.Publisher, timing.OutboxWait)
-	s.add(g.Inbox, "The program has an inbox, because it writes both before and after its ack or its answer. "+
-		"The last look waits longer.")
 	s.add(p.Rhythm.Period > 0, "If a timer sends the acks, its period is at most %s. "+
 		"Some faults hold a write for that long.", max(time.Millisecond, p.Rhythm.Period.Round(time.Millisecond)))
-	s.add(g.Polls && g.Abandons, "A background worker may take up unfinished work, because the program "+
-		"queries its database without a message. The last look waits for that worker, unless --settle is set.")
-	s.add(g.SlowPolls, "A background worker may take up unfinished work, because the program queried its database "+
-		"when its clock skipped. Work that stays half done is inconclusive, unless --settle is set.")
-	s.add(g.Sweeps, "The program finishes some work late, because a message appeared after its fault was over. "+
-		"The last look waits longer.")
 	s.add(p.Jobs.Unnumbered, "The jobs do not show their numbers, so mqlab assumes that they arrive in the order of their sending. "+
 		"A reason may describe another job of the same fault.")
 	s.add(g.Deferred, "Some work needs a restart, because the baseline run ended with missing messages.")
@@ -148,16 +125,6 @@ func describe(p *history.Profile) string {
 	return fmt.Sprintf("%s, %.1f s to subscribe", mode, p.Startup.Seconds())
 }
 
-// copyNotes says where the earlier content of the user's files is.
-func copyNotes(copies map[string]string) (s sentences) {
-	const mostNamed = 3
-	for i, file := range slices.Sorted(maps.Keys(copies)) {
-		s.add(i < mostNamed, "the program has changed %s; its content from before the test is in %s", file, copies[file])
-		s.add(i == mostNamed, "mqlab has kept %d files in that way", len(copies))
-	}
-	return s
-}
-
 // stateNotes names the places that were not compared.
 func stateNotes(h *history.History) (s sentences) {
 	s.add(h.State.Erased != nil, "%s", history.ErasedByRestart(h.State.Erased))
@@ -180,7 +147,7 @@ func stateNotes(h *history.History) (s sentences) {
 			s.add(true, "%s %s not compared: %s; if that is intended, add %s", explained(gap.Place), was, gap.Why, ignore)
 		}
 	}
-	s.add(h.State.Exempt != nil && h.Setup.ComparesState(), "the job queue's own records were not compared: %s", strings.Join(h.State.Exempt, ", "))
+	s.add(h.State.Exempt != nil, "the job queue's own records were not compared: %s", strings.Join(h.State.Exempt, ", "))
 	return s
 }
 

@@ -11,11 +11,13 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/migrate"
 )
 
 // part returns what Join needs besides the findings, or nil for a whole test.
@@ -37,21 +39,20 @@ type part struct {
 
 // openPart reads a document with a single test.
 func openPart(d *report.Document) (part, error) {
-	h, about := &history.History{}, d.Test.Part
-	if err := json.Unmarshal([]byte(about.Outline), h); err != nil {
-		return part{}, fmt.Errorf(`read "outline": %w`, err)
-	}
-	h.Upgrade()
-	l, err := labOf(h)
-	if err != nil {
-		return part{}, err
-	}
-	t := &Test{History: h, Lab: l}
+	about, t := d.Test.Part, new(Test)
 	for _, r := range d.Runs {
 		if r.Report == nil || r.Report.Finding == nil {
 			return part{}, errors.New(`an entry of "runs" has no finding`)
 		}
 		t.Findings = append(t.Findings, *r.Report.Finding)
+	}
+	h, err := migrate.Outline(about.Outline, t.Findings)
+	if err != nil {
+		return part{}, fmt.Errorf(`read "outline": %w`, err)
+	}
+	t.History = h
+	if t.Lab, err = labOf(h); err != nil {
+		return part{}, err
 	}
 	switch {
 	case about.Trials < 1, about.Trials > len(d.Runs), about.Findings != len(d.Runs):
@@ -135,7 +136,7 @@ func set[T ~string](values []T) []T { return slices.Compact(slices.Sorted(slices
 // samePlan returns an error unless all parts belong to the same test. A failure can cut the measurement of the
 // work short, and needs no other part to be true.
 func samePlan(parts []part) error {
-	passed := slices.DeleteFunc(slices.Clone(parts), func(p part) bool { return assert.Verdict(p.Findings) != assert.Held })
+	passed := slices.DeleteFunc(slices.Clone(parts), func(p part) bool { return verdict.Of(p.Findings) != assert.Held })
 	return cmp.Or(agree(parts, part.settings), agree(passed, part.work))
 }
 

@@ -5,16 +5,16 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/migrate"
 	"github.com/mqlab/mqlab/labs/source"
 )
 
 // Load reads and judges a saved history.
 func Load(path string) (*Test, error) {
-	h, err := history.Load(path)
+	h, err := migrate.LoadHistory(path)
 	if err != nil {
 		return nil, err
 	}
@@ -25,17 +25,16 @@ func Load(path string) (*Test, error) {
 	return t, nil
 }
 
-// Failed names the faults that have failed in a saved history, or seemed to when that test was cut short.
+// Failed names the faults that have failed in a saved history.
 // The names only change the order of the next test, so a missing or damaged history is no error.
 func Failed(path string) (names []string) {
-	h, err := history.Load(path)
+	h, err := migrate.LoadHistory(path)
 	if err != nil {
 		return nil
 	}
-	findings := assert.Findings(h)
+	findings := verdict.Findings(h)
 	for i, f := range findings {
-		suspect := f.Provisional && f.Outcome == evidence.Inconclusive
-		if trial := h.Exposing(findings, i); trial > 0 && (f.Fails() || suspect) {
+		if trial := h.Exposing(findings, i); trial > 0 && f.Fails() {
 			names = append(names, h.Trials[trial].Fault.Name)
 		}
 	}

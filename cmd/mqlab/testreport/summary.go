@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -18,7 +19,7 @@ import (
 )
 
 // partial reports whether an omission rules out the word SAFE.
-func (t *Test) partial() bool { return !assert.OmissionsOf(t.History, t.Findings).None() }
+func (t *Test) partial() bool { return !verdict.OmissionsOf(t.History, t.Findings).None() }
 
 const harmless = "left every message handled once"
 
@@ -39,9 +40,9 @@ func (t *tally) passed() string {
 }
 
 // headline returns the first word of the summary, and the result that follows that word.
-func (t *Test) headline() (verdict, headline string) {
+func (t *Test) headline() (word, headline string) {
 	baseline, sum := t.Findings[0], t.tally("")
-	switch outcome := assert.Verdict(t.Findings); {
+	switch outcome := verdict.Of(t.Findings); {
 	case outcome == assert.Violated && sum.damage() != "":
 		return "NOT SAFE: ", sum.damage()
 	case outcome == assert.Inconclusive && t.History.Course.Interrupted:
@@ -69,14 +70,14 @@ func (t *Test) headline() (verdict, headline string) {
 
 // summary returns the verdict in a sentence that is true by itself: it names everything that limits the verdict.
 func (t *Test) summary() string {
-	verdict, headline := t.headline()
+	word, headline := t.headline()
 	switch {
-	case verdict == "":
+	case word == "":
 		return headline + "."
-	case len(t.Findings) == 1 && verdict == "INCONCLUSIVE: ":
-		return verdict + headline + ": " + strings.TrimSuffix(t.Findings[0].Reason, ".")
+	case len(t.Findings) == 1 && word == "INCONCLUSIVE: ":
+		return word + headline + ": " + strings.TrimSuffix(t.Findings[0].Reason, ".")
 	}
-	return verdict + cmp.Or(t.doubt(), headline) + t.limits() + t.horizon()
+	return word + cmp.Or(t.doubt(), headline) + t.limits() + t.horizon()
 }
 
 const simulated = " (simulated broker)"
@@ -86,10 +87,10 @@ const longestLastLine = 100
 
 // conclude gives a document its last line, and the lines above that name what the hazards do not show.
 func (t *Test) conclude(d *report.Document) {
-	verdict, result := t.headline()
+	word, result := t.headline()
 	doubt, sum := t.doubt(), t.tally("")
 	switch {
-	case verdict == "":
+	case word == "":
 		d.Test.LastLine, d.Test.Limits = t.summary(), nil
 		return
 	case d.Test.Outcome == assert.Violated:
@@ -98,7 +99,7 @@ func (t *Test) conclude(d *report.Document) {
 		result = sum.passed()
 	case len(t.Findings) == 1:
 		doubt = "" // the row of the baseline run has the reason
-	case doubt != "" && utf8.RuneCountInString(verdict+doubt) <= longestLastLine:
+	case doubt != "" && utf8.RuneCountInString(word+doubt) <= longestLastLine:
 		result, doubt = doubt, ""
 	case doubt != "":
 		result = "there is no verdict after " + faults(sum.tried) + ", for the reason above"
@@ -109,11 +110,11 @@ func (t *Test) conclude(d *report.Document) {
 	s.add(sum.tolerated > 0, "%d tolerated by --allow or --accept", sum.tolerated)
 	s.add(t.waited() != "", "%s", t.waited())
 	s.add(doubt != "", "no verdict: %s", doubt)
-	topics := assert.Topics(t.History, t.Findings)
+	topics := verdict.Topics(t.History, t.Findings)
 	s.add(topics != nil, `what to do: see "%s" in docs/why-not-safe.md`, strings.Join(topics, `", "`))
-	d.Test.LastLine, d.Test.Limits, d.Test.Waivers = verdict+result, s, nil
+	d.Test.LastLine, d.Test.Limits, d.Test.Waivers = word+result, s, nil
 	if d.Test.Outcome == assert.Held && d.Test.Part == nil {
-		d.Test.Waivers = assert.OmissionsOf(t.History, t.Findings).Unaccepted
+		d.Test.Waivers = verdict.OmissionsOf(t.History, t.Findings).Unaccepted
 	}
 	t.qualify(d.Test)
 }
@@ -177,10 +178,10 @@ func (t *Test) horizon() string {
 		return fmt.Sprintf("; settled for %s (%s skipped)", roughly(h.Reached), roughly(h.Skipped))
 	case h.Reached > 0:
 		return fmt.Sprintf("; settled for %s of real time", roughly(h.Reached))
-	case c.Stuck, assert.Verdict(t.Findings) != assert.Held: // the history of an earlier release has no horizon
+	case c.Stuck, verdict.Of(t.Findings) != assert.Held: // the history of an earlier release has no horizon
 		return ""
 	case t.History.Profile.Jobs.Server != "":
-		return "; waited up to " + assert.Waited(t.History.Profile.Clock)
+		return "; waited up to " + verdict.Waited(t.History.Profile.Clock)
 	}
 	return fmt.Sprintf("; waited %.1f s for late work (--settle)", c.Waited.Seconds())
 }
@@ -196,7 +197,7 @@ func roughly(d time.Duration) string {
 // compared returns the places and the probes on which a passing verdict rests.
 func (t *Test) compared() []string {
 	h := t.History
-	if h.Course.Stage != history.Complete || assert.Verdict(t.Findings) != assert.Held {
+	if h.Course.Stage != history.Complete || verdict.Of(t.Findings) != assert.Held {
 		return nil
 	}
 	places := slices.Clone(h.State.Compared)
@@ -205,7 +206,7 @@ func (t *Test) compared() []string {
 	}
 	for _, p := range h.Setup.Probes {
 		switch p.Kind {
-		case labs.ProbeState, labs.ProbeSent:
+		case labs.ProbeSent:
 		case labs.ProbeMock:
 			places = union(places, []string{"the mocked calls"})
 		default:
@@ -228,11 +229,11 @@ func (t *Test) limits() string {
 	s, hazards, tolerated := t.shortcuts(), t.hazards(), t.tally("").tolerated
 	s.list("conditions", t.conditions())
 	s.list("not tried", withStatus(hazards, report.StatusNotTried))
-	if s = append(s, t.openPlaces()...); assert.Verdict(t.Findings) != assert.Violated {
+	if s = append(s, t.openPlaces()...); verdict.Of(t.Findings) != assert.Violated {
 		s.list("partly tried", withStatus(hazards, report.StatusPartlyTried))
 	}
 	s.add(tolerated > 0, "%d tolerated", tolerated)
-	repeats := func(f evidence.Finding) bool { return f.Cause == assert.CauseEventRepeated && f.Warning }
+	repeats := func(f evidence.Finding) bool { return f.Cause == verdict.CauseEventRepeated && f.Warning }
 	s.add(slices.ContainsFunc(t.Findings, repeats), "warning, an event was repeated")
 	broker := ""
 	if t.History.Setup.Broker.Simulated() {
@@ -244,14 +245,13 @@ func (t *Test) limits() string {
 // openPlaces names what mqlab has assumed, and what the verdict does not cover.
 func (t *Test) openPlaces() (s sentences) {
 	s.list("created by mqlab", t.History.Course.Supplied)
-	outcome := assert.Verdict(t.Findings)
+	outcome := verdict.Of(t.Findings)
 	if outcome == assert.Violated {
 		return s
 	}
-	open := assert.OmissionsOf(t.History, t.Findings)
+	open := verdict.OmissionsOf(t.History, t.Findings)
 	s.list("work that a fault has missed", open.Missed)
 	if outcome == assert.Held {
-		s.add(open.OneWorld, "no fault was compared with a run without it")
 		s.list("checked only by the probes", open.Reached)
 		s.list("not compared", open.Uncompared)
 		s.list("different after the faults", open.Different)
@@ -286,9 +286,9 @@ func (t *Test) shortcuts() (s sentences) {
 func (t *Test) doubt() string {
 	i := slices.IndexFunc(t.Findings, func(f evidence.Finding) bool { return assert.OutcomeOf(&f) == assert.Inconclusive })
 	switch {
-	case t.History.Course.OverBudget && t.tally("").tried == 0 && assert.Verdict(t.Findings) == assert.Inconclusive:
+	case t.History.Course.OverBudget && t.tally("").tried == 0 && verdict.Of(t.Findings) == assert.Inconclusive:
 		return "no fault was judged"
-	case assert.Verdict(t.Findings) != assert.Inconclusive, t.History.Course.Interrupted:
+	case verdict.Of(t.Findings) != assert.Inconclusive, t.History.Course.Interrupted:
 		return ""
 	case t.Findings[i].Required && t.Findings[i].Hazard == "":
 		return t.Findings[i].Fault + " were not tried: " + t.Findings[i].Reason

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/blame"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/explain"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/internal/units"
@@ -29,8 +31,8 @@ type Test struct {
 
 // Judge judges the history of a test whose folder is dir.
 func Judge(h *history.History, l *labs.Lab, dir string) *Test {
-	findings := assert.Findings(h)
-	assert.Blame(h, findings)
+	findings := verdict.Findings(h)
+	blame.Assign(h, findings)
 	return &Test{History: h, Lab: l, Dir: dir, Findings: findings}
 }
 
@@ -59,7 +61,7 @@ func (t *Test) Runs() (runs []*evidence.Run) {
 // labFiles returns the lab that repeats each finding.
 func (t *Test) labFiles() (files []source.File) {
 	taken := map[string]bool{}
-	for i, faults := range assert.Repeating(t.History, t.Findings) {
+	for i, faults := range verdict.Repeating(t.History, t.Findings) {
 		fault := t.Findings[i].Fault
 		name := labs.Kebab(fault)
 		for n := 2; taken[name]; n++ {
@@ -110,9 +112,13 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 			Story:   stories[i],
 		})
 	}
-	outcome := assert.Verdict(t.Findings)
+	outcome := verdict.Of(t.Findings)
 	_, headline := t.headline()
 	next, path := t.nextStep(runs)
+	var changes []string
+	if h.Trials != nil && h.Trials[0].Comparison != nil {
+		changes = h.State.Compared
+	}
 	d := report.New(h.Setup.Version, exit(outcome), all)
 	d.Test = &report.Test{
 		Outcome:     outcome,
@@ -139,9 +145,8 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Lab:         t.labWith("all faults", h.FaultsOf(h.Struck())),
 		Waited:      h.Course.Waited.Seconds(),
 		Skipped:     h.Course.Horizon.Skipped.Seconds(),
-		Footprint:   h.State.Footprint,
 		Masks:       h.State.Masks,
-		Changes:     changesOf(h),
+		Changes:     changes,
 		Compared:    t.compared(),
 		Notes:       t.Notes(),
 		Guesses:     guesses(&h.Profile),
@@ -149,7 +154,7 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		RequireSafe: h.Setup.Choice.RequireSafe,
 	}
 	unfinished := h.Course.Interrupted && h.Course.Stage == history.Baseline
-	if p := &h.Profile; !t.BaselineFailed() && !unfinished && p.Traced() {
+	if p := &h.Profile; !t.BaselineFailed() && !unfinished {
 		d.Test.Units, d.Test.Background = units.Path(explain.Located(h)), units.Background(p.Habits, p.Noise, slices.Concat(p.One, p.Many))
 	}
 	if t.conclude(d); next != "" && next != reproduce { // each defect has that command
@@ -173,11 +178,8 @@ func (t *Test) nextStep(runs []*evidence.Run) (words, path string) {
 		failure = max(0, slices.IndexFunc(t.Findings, func(f evidence.Finding) bool { return f.Fails() }))
 	}
 	lab := runs[failure].Record.Scenario.Path
-	sporadic := h.Reproduction != nil && h.Reproduction.Trial == failure && h.Reproduction.Sporadic
-	switch outcome := assert.Verdict(t.Findings); {
+	switch outcome := verdict.Of(t.Findings); {
 	case outcome == assert.Held, !exists(lab):
-	case sporadic:
-		return ". The failure did not return alone. Run all faults again: mqlab run ", source.Shell(lab)
 	case outcome == assert.Violated:
 		return reproduce, source.Shell(lab)
 	case len(runs) == 1:
@@ -194,7 +196,7 @@ func exists(path string) bool {
 // worst returns the index of the worst finding. The last fault wins a tie.
 func (t *Test) worst() (worst int) {
 	for i := range t.Findings {
-		if assert.Gravity(&t.Findings[i]) >= assert.Gravity(&t.Findings[worst]) {
+		if verdict.Gravity(&t.Findings[i]) >= verdict.Gravity(&t.Findings[worst]) {
 			worst = i
 		}
 	}
@@ -217,12 +219,4 @@ func (t *Test) run(i int, file source.File) *evidence.Run {
 		Scenario: file,
 		Finding:  &finding,
 	}, slices.Concat(t.timelineLines(&trial.Timeline), t.probeLines(&finding)))
-}
-
-// changesOf returns the places that a message changes in the sandbox. A test in place describes its footprint instead.
-func changesOf(h *history.History) []string {
-	if len(h.Trials) == 0 || h.Trials[0].Experiment == nil {
-		return nil
-	}
-	return h.State.Compared
 }

@@ -10,16 +10,18 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/migrate"
 )
 
 func load(t *testing.T, name string) *Test {
 	t.Helper()
-	test, err := Load("../../../assert/testdata/histories/" + name + ".json")
+	test, err := Load("../../../assert/verdict/testdata/" + name + ".json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,13 +46,12 @@ func TestSummary(t *testing.T) {
 		"stuck-and-lost": "NOT SAFE: 1 of 1 fault left the program stuck and lost a message" + others,
 		"accepted":       "PASSED: 1 fault found only tolerated defects" + others + "; 1 tolerated",
 		"event-repeated": "SAFE: 1 of 1 fault " + once + others + "; warning, an event was repeated",
-		"effect-missed":  "PASSED: 1 of 1 fault " + once + "; conditions: effects" + others + "; different after the faults: POST /mails",
 
-		"effect-missed-strict": "NOT SAFE: effects, missing: POST /mails" + others,
+		"post-without-key": "NOT SAFE: effects, repeated: POST /charges" + others,
 		"worker-lost": "SAFE: 1 fault found no defect" +
 			"; conditions: workers; not tried: crash, shutdown, connection, errors, instances, slow, resend, malformed, poison",
 		"baseline-empty-probe": "INCONCLUSIVE: no fault was tried, because the baseline run failed: " +
-			"the probe shows none of the messages",
+			`the probe "exec: cat ledger" shows none of the messages`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			test := load(t, name)
@@ -62,7 +63,7 @@ func TestSummary(t *testing.T) {
 }
 
 func TestSavedFoldersAgreeWithTheHistory(t *testing.T) {
-	test, root := load(t, "untraced"), t.TempDir()
+	test, root := load(t, "mapped-file"), t.TempDir()
 	test.Dir = filepath.Join(root, test.Lab.ID)
 	saved, err := test.Save(root, nil)
 	if err != nil {
@@ -102,10 +103,10 @@ func TestHiddenHistoryKeepsItsVerdict(t *testing.T) {
 			if !ownWord && strings.Contains(hidden.String(), password) {
 				t.Errorf("the history has the password:\n%s", &hidden)
 			}
-			if h, err = history.Parse(hidden.Bytes()); err != nil {
+			if h, err = migrate.ParseHistory(hidden.Bytes()); err != nil {
 				t.Fatal(err)
 			}
-			for i, got := range assert.Findings(h) {
+			for i, got := range verdict.Findings(h) {
 				if want := findings[i]; got.Cause != want.Cause || got.Tolerated != want.Tolerated {
 					t.Errorf("the finding is %+v, want %+v", got, want)
 				}
@@ -120,7 +121,7 @@ func TestHiddenVerbIsNoWrite(t *testing.T) {
 	p.One = slices.DeleteFunc(p.One, moment.Moment.Works)
 	test.Hide(secret.New([]string{"DB_PASSWORD=livery"}, test.Lab), nil, nil)
 	h := test.History
-	if got := assert.Verdict(assert.Findings(h)); got != assert.Inconclusive {
+	if got := verdict.Of(verdict.Findings(h)); got != assert.Inconclusive {
 		t.Errorf("a test without a visible write is %s", got)
 	}
 }
@@ -134,9 +135,9 @@ func TestHugeCountGivesFewLines(t *testing.T) {
 
 func TestReportShowsTheGuesses(t *testing.T) {
 	test := load(t, "timer-commit")
-	test.History.Profile.Guesses = history.Guesses{Publisher: "a write mentions an outbox", Inbox: true}
+	test.History.Profile.Guesses = history.Guesses{OwnOffsets: true}
 	got := strings.Join(document(test, test.Runs()).Test.Guesses, "\n")
-	for _, want := range []string{"because a write mentions an outbox", "has an inbox", "period is at most 5s"} {
+	for _, want := range []string{"keeps its own offsets", "period is at most 5s"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("the guesses lack %q:\n%s", want, got)
 		}

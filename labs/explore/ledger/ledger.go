@@ -116,6 +116,3 @@ func EffectOf(m moment.Moment) Effect { return work.EffectOf(m) }
 
 // MessagesOf returns the messages of some trials.
 func MessagesOf(trials []*Trial) []*Message { return records.MessagesOf(trials) }
-
-// WouldVanish explains why the program must not get a foreign message. store is Config.TemporaryStore.
-func WouldVanish(store string) string { return records.WouldVanish(store) }

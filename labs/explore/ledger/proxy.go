@@ -76,9 +76,6 @@ func (w Watcher) Missing(name string) {
 // go on reading until the broker has confirmed the end of the connection.
 func (w Watcher) Delivered(ctx context.Context, d *wire.Delivery) error {
 	numbers := w.about(d)
-	if numbers == nil {
-		w.with(func(r recorder) { r.Screen(d) })
-	}
 	if w.ledger.Source.Subscribes() {
 		w.deliver(ctx, d, numbers)
 	} else if numbers != nil {
@@ -244,19 +241,6 @@ func (w Watcher) publishes(sent []wire.Publication) (events []wire.Publication, 
 func (w Watcher) ignores(p wire.Publication) bool {
 	exchange, _, _ := strings.Cut(p.To, "/")
 	return w.ledger.Ignores(p.To) || w.ledger.Ignores(exchange)
-}
-
-// AutoAcking is called before the program reads a queue with auto-ack. At the first delivery it would be too late,
-// because the broker has by then let go of the whole backlog.
-func (w Watcher) AutoAcking(ctx context.Context, queue string) (err error) {
-	if w.ledger.AutoAcking == nil {
-		return nil
-	}
-	err = w.ledger.AutoAcking(ctx, queue)
-	if err != nil && ctx.Err() == nil {
-		w.ledger.With(func(r *Records) { r.Forbid(err) })
-	}
-	return err
 }
 
 // inspect shows publications to Config.Inspect, and reports whether they may still go out.

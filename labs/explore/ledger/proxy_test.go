@@ -66,7 +66,7 @@ func openProxy(t *testing.T) (*wire.Proxy, func() context.Context) {
 }
 
 func TestPublishOnAnEvictedConnectionIsNoEvent(t *testing.T) {
-	l := New(Config{Clock: timing.System{}, KeepsEvents: true, Ignores: func(string) bool { return false }}, new(probe.Matcher))
+	l := New(Config{Clock: timing.System{}, Ignores: func(string) bool { return false }}, new(probe.Matcher))
 	l.records.Current = l.records.Add(labs.Injection{})
 	w := l.Watcher(new(Instance))
 	proxy, connect := openProxy(t)

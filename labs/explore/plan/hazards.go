@@ -31,9 +31,6 @@ func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
 // DuringPublishes returns the crashes that find a write which does not wait for the confirm of a publish.
 // A cut misses that write if the client retries from memory. For a publish without confirms, the cut is enough.
 func DuringPublishes(p *history.Profile) (faults []Fault) {
-	if !p.Traced() {
-		return nil
-	}
 	steps, relayed := p.One.Steps(), map[string]bool{}
 	for _, i := range choose.ConfirmedPublishes(steps) {
 		f := atPublish(labs.Injection{Name: "during ", Halt: labs.Strike{SlowPublish: true}}, steps, i)

@@ -6,7 +6,7 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
+	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -18,9 +18,6 @@ func Instances(p *history.Profile, c history.Choice, mended []Fault) (faults []F
 	frozen, skipped := modeOf(p).freezes(c)
 	if p.Subscription.Alone {
 		return frozen, skipped
-	}
-	if !p.Traced() { // the proxy cannot tell two instances apart
-		return append(frozen, twins(p, c.All)...), skipped
 	}
 	if p.Source.Retries {
 		faults = copies(p, c, fault.Pause, "a copy for a second instance, before ")

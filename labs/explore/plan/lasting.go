@@ -9,7 +9,7 @@ import (
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
+	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -35,9 +35,6 @@ func likeAnError(f Fault, steps moment.Line, i int) Fault {
 // LongOutages returns three outages for each server of the work, and for the source: a minute while the program is
 // idle, a minute during the work, and one that lasts while the program retries. It adds the broker's orderly shutdown.
 func LongOutages(p *history.Profile) (faults []Fault) {
-	if !p.Traced() {
-		return nil
-	}
 	steps := p.One.Steps()
 	add := func(server string, place Fault) {
 		idle, long, extended := place.as(fault.IdleOutage), place.as(fault.LongOutage), place.as(fault.ExtendedOutage)

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/internal/units"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
+	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )

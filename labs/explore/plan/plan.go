@@ -19,7 +19,7 @@ import (
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
+	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -131,7 +131,7 @@ func aroundFirstAck(p *history.Profile) []Fault {
 	return applicable([]row{
 		{when: true, name: "six messages, before the first ack", at: beforeAck, messages: six, meanwhile: timing.Latecomers},
 		{when: true, name: "six messages, after the first ack", at: afterAck, messages: six},
-		{when: p.Traced(), name: "six messages, at a write after its ack", at: afterOwnAck, messages: six},
+		{when: true, name: "six messages, at a write after its ack", at: afterOwnAck, messages: six},
 	})
 }
 
@@ -163,7 +163,7 @@ func basicCuts(p *history.Profile) []Fault {
 // Last returns the further faults that need only the lines of the baseline run.
 func Last(p *history.Profile, s *history.Setup) (faults []Fault) {
 	if s.Choice.All {
-		faults = rare(p, s)
+		faults = rare(p)
 	}
 	crashOnDelivery := applicable([]row{{
 		when: !p.Source.OnlyRequests, name: nameOnDelivery,
@@ -177,7 +177,7 @@ func afterAcks(p *history.Profile) []Fault {
 	if !p.Acks() {
 		return nil
 	}
-	slowWrites := labs.Strike{After: moment.Ack, Slow: p.Traced()}
+	slowWrites := labs.Strike{After: moment.Ack, Slow: true}
 	faults := applicable([]row{{when: true, name: nameAfterAck, at: slowWrites, messages: forAnAck(p)}})
 	if !p.Source.DetachedAcks {
 		return faults
@@ -213,7 +213,7 @@ func inNewGroup(p *history.Profile, c history.Choice) []Fault {
 }
 
 // rare returns the faults that take long or seldom find more.
-func rare(p *history.Profile, s *history.Setup) []Fault {
+func rare(p *history.Profile) []Fault {
 	const five = timing.Few
 	acks, forAck := p.Acks(), forAnAck(p)
 	oneByOne := acks && (moment.Place{Pattern: moment.Ack}).Count(p.Many, len(p.Many)-1).Nth >= timing.Several
@@ -226,8 +226,7 @@ func rare(p *history.Profile, s *history.Setup) []Fault {
 		{when: acks, name: "frozen, taken for dead", kind: fault.Freeze, at: onDelivery},
 		{when: acks, name: "broker restarted",
 			kind: fault.RestartBroker, at: beforeAck, messages: forAck, meanwhile: 1},
-		// A program whose only work is to publish must publish again after a rewind.
-		{when: p.Source.Retains && !s.OnlyEvents(), name: "all of it once more",
+		{when: p.Source.Retains, name: "all of it once more",
 			kind: fault.Rewind, at: onDelivery, messages: five},
 	})
 }

@@ -35,7 +35,7 @@ func (service) malformed() []Fault { return nil }
 func (s service) crashes() []Fault {
 	p, publishes := s.p, s.p.One.Index(moment.Publish) >= 0
 	after := labs.Strike{After: moment.Answer}
-	slowWrites := labs.Strike{After: moment.Answer, Slow: p.Traced()}
+	slowWrites := labs.Strike{After: moment.Answer, Slow: true}
 	slowPublish := labs.Strike{After: moment.Answer, SlowPublish: true}
 	return applicable([]row{
 		{when: true, name: nameAfterAnswer, at: slowWrites},

@@ -11,7 +11,7 @@ import (
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/naming"
+	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )

@@ -31,8 +31,6 @@ type Config struct {
 	Patience time.Duration
 	// OwnsPort reports whether the program's proxy listens on the broker's usual port.
 	OwnsPort func() bool
-	// Waiting is called while other consumers are in the group.
-	Waiting func()
 	// Guessed is called if the command for sending is led to the broker on a guess. It may be nil.
 	Guessed func(port uint16)
 	// Supplier knows the routes to the program. It may be nil.

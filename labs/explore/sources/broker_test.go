@@ -47,11 +47,10 @@ func check(t *testing.T, err error) {
 type located struct {
 	brokers.Control
 	address brokers.Address
-	adopted bool
 }
 
 func (l located) Origin() brokers.Origin {
-	return brokers.Origin{Address: l.address, Provider: "embedded", Adopted: l.adopted}
+	return brokers.Origin{Address: l.address, Provider: "embedded"}
 }
 
 // simulated returns the configuration of a source on a new simulated broker.

@@ -16,8 +16,7 @@ func (b *broker) SharesClock() bool {
 }
 
 func (b *broker) ownsSimulation() bool {
-	origin := b.Broker.Origin()
-	return origin.Simulated() && !origin.Adopted
+	return b.Broker.Origin().Simulated()
 }
 
 // AdvanceClock skips time on the broker, and returns once everything that became due is on its way.

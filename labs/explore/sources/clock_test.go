@@ -44,14 +44,6 @@ func TestOwnConnectionsSurviveSkips(t *testing.T) {
 	}
 }
 
-func TestAdoptedBrokerKeepsRealTime(t *testing.T) {
-	c := simulated(t, "rabbitmq")
-	c.Broker = located{address: c.Broker.Origin().Address, adopted: true}
-	if prepared(t, c).(clocked).SharesClock() {
-		t.Error("the broker shares the clock")
-	}
-}
-
 func TestRetryIsFollowedUntilDue(t *testing.T) {
 	c := simulated(t, "rabbitmq")
 	s := prepared(t, c).(clocked)

@@ -33,8 +33,7 @@ func (s *sender) route(ctx context.Context, to string, m brokers.Message) (broke
 }
 
 func (s *sender) routeToQueue(ctx context.Context, driver brokers.Exchanger, queue string, m brokers.Message) (brokers.Message, error) {
-	broker := s.Broker.Origin()
-	bindings, err := s.usableBindings(ctx, driver, queue, m.Route)
+	bindings, err := s.bindings(ctx, driver, queue)
 	if err != nil {
 		return m, err
 	}
@@ -45,7 +44,7 @@ func (s *sender) routeToQueue(ctx context.Context, driver brokers.Exchanger, que
 	m.Route, err = topology.ToQueue(queue, m.Route, bindings)
 	_, serverNamed := message.OfAlias(queue)
 	unbound := m.Route.Exchange != "" && len(topology.From(m.Route.Exchange, bindings)) == 0
-	if mayBind := !broker.Adopted && !serverNamed; unbound && mayBind {
+	if unbound && !serverNamed {
 		err = s.Supplier.Bind(ctx, queue, m.Route)
 	}
 	if err != nil {
@@ -54,21 +53,16 @@ func (s *sender) routeToQueue(ctx context.Context, driver brokers.Exchanger, que
 	return m, nil
 }
 
-// usableBindings returns the bindings by which a message may reach a queue. An exchange may lead to other people's
-// queues, so only a test in the sandbox takes a binding unasked.
-func (s *sender) usableBindings(ctx context.Context, driver brokers.Exchanger, queue string, given message.Route) (_ []message.Route, err error) {
-	usable := !s.Scenario.Test.InPlace || given != (message.Route{})
-	bindings, known := s.Supplier.Routes(queue)
-	if !known {
-		if bindings, err = driver.Bindings(ctx, s.Broker.Origin().Address, queue); err != nil && usable {
-			return nil, err
-		}
+// bindings returns the bindings by which a message may reach a queue.
+func (s *sender) bindings(ctx context.Context, driver brokers.Exchanger, queue string) ([]message.Route, error) {
+	if bindings, known := s.Supplier.Routes(queue); known {
+		return bindings, nil
+	}
+	bindings, err := driver.Bindings(ctx, s.Broker.Origin().Address, queue)
+	if err == nil {
 		s.Supplier.Learn(queue, bindings)
 	}
-	if !usable {
-		return nil, nil
-	}
-	return bindings, nil
+	return bindings, err
 }
 
 // comesIndirectly reports whether a sample was recorded on its way to another queue of the program, such as a delay

@@ -36,9 +36,6 @@ func (t *topic) Prepare(ctx context.Context) error {
 	// A group keeps a dead member of an earlier run until that member's session expires.
 	timing.Until(ctx, t.Clock, t.Patience, func() bool {
 		state, err := t.state(ctx)
-		if err == nil && !state.Idle {
-			t.Waiting()
-		}
 		return err != nil || state.Idle
 	})
 	state, err := t.state(ctx)

@@ -245,9 +245,6 @@ const (
 	LongestLine = 100_000
 	// MostMoments bounds the timeline of a trial. Changes may fill only half, so that the acks fit.
 	MostMoments = 20_000
-	// MostLeads and MostLeadData bound the writes that are searched for a probe, and the bytes of each.
-	MostLeads    = 5000
-	MostLeadData = 8 << 10
 	// lastLookFaults estimates the duration of the last look, in faults.
 	lastLookFaults = 2
 )

@@ -1,9 +1,8 @@
-// Package agenda decides which faults a test tries, in which order, and when it stops early. It serves both ways of
-// testing: a Way carries the faults out. Package plan says which faults suit a program.
+// Package agenda decides which faults a test tries, in which order, and when it stops early. A Way carries
+// them out. Package plan says which faults suit a program.
 package agenda
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"sync/atomic"
@@ -36,17 +35,8 @@ type Way interface {
 	EventServer() string
 }
 
-// SharedWay is a way in which all faults meet the same world, one after the other.
-type SharedWay interface {
-	Way
-	// Observe measures the program's path again, as an instance that has recovered takes it.
-	Observe(context.Context) error
-}
-
 // Turn is a fault that has begun.
 type Turn interface {
-	// Replan takes an early fault as it is planned at its turn. The program's path may have been measured again since.
-	Replan(plan.Fault)
 	// Class waits for a crash of the search, and describes its result; see plan.Search.
 	Class() string
 }
@@ -57,9 +47,8 @@ type Agenda struct {
 	Scenario *labs.Scenario
 	Setup    *history.Setup
 	Profile  *history.Profile
-	Course   *history.Course // gets Skipped and Shortened
+	Course   *history.Course // gets Skipped
 	Failed   []string        // the names of the faults that have failed in the last test
-	Budget   *Budget
 
 	basic, further []plan.Fault    // planned from the baseline run
 	early          map[string]Turn // the faults that have begun before their turn, by name
@@ -71,20 +60,6 @@ func (a *Agenda) NoteFailure() { a.failedFast.Store(a.Setup.Choice.FailFast) }
 
 // HasFailedFast reports whether such a failure has ended the test.
 func (a *Agenda) HasFailedFast() bool { return a.failedFast.Load() }
-
-// Affords asks the budget, and records a refusal, which rules out the verdict SAFE.
-func (a *Agenda) Affords(waits time.Duration) bool {
-	if a.Budget.Allows(waits) {
-		return true
-	}
-	a.Course.Shortened = true
-	return false
-}
-
-// Waits returns how much longer than a crash a fault may take.
-func (a *Agenda) Waits(f plan.Fault) time.Duration {
-	return longWaits(f.Halt.Kind(), cmp.Or(a.Scenario.Test.Outage.Std(), timing.Outage), a.Profile.Startup)
-}
 
 // belongs reports whether a fault gets a trial, even if only to say why it was not tried.
 func (a *Agenda) belongs(f plan.Fault) bool { return f.Wanted(a.Setup.Choice) && a.Way.Applies(f) }
@@ -110,8 +85,6 @@ func (a *Agenda) whyNot(f plan.Fault) string {
 		return never
 	case a.HasFailedFast():
 		return history.LeftOutByFailFast
-	case !a.Affords(a.Waits(f)):
-		return history.LeftOutByBudget
 	}
 	return ""
 }
@@ -170,7 +143,6 @@ func (a *Agenda) takeAll(ctx context.Context, faults []plan.Fault) error {
 func (a *Agenda) take(ctx context.Context, f plan.Fault) (Turn, error) {
 	if turn := a.early[f.Name]; turn != nil {
 		delete(a.early, f.Name)
-		turn.Replan(f)
 		return turn, nil
 	}
 	if !a.belongs(f) {

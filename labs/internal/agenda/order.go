@@ -18,11 +18,7 @@ func (a *Agenda) Run(ctx context.Context) error {
 		return a.takeAll(ctx, faults)
 	}
 	a.planBasics()
-	open := a.openSeparateWorlds
-	if shared, ok := a.Way.(SharedWay); ok {
-		open = func(ctx context.Context) error { return a.openSharedWorld(ctx, shared) }
-	}
-	if err := open(ctx); err != nil {
+	if err := a.open(ctx); err != nil {
 		return err
 	}
 	searched := a.Way.Search(ctx)
@@ -40,56 +36,14 @@ func (a *Agenda) Malformed(ctx context.Context) error {
 	return a.takeAll(ctx, plan.Malformed(a.Profile))
 }
 
-// openSeparateWorlds begins with the last test's failures, and with the simplest experiments: a crash in each gap of a
+// open begins with the last test's failures, and with the simplest experiments: a crash in each gap of a
 // single message's path. An error and a race follow, because a real service usually has those too.
-func (a *Agenda) openSeparateWorlds(ctx context.Context) error {
+func (a *Agenda) open(ctx context.Context) error {
 	foreseen := a.expect(a.foresee())
 	needsCrashes := func(f plan.Fault) bool { return f.NewGroup || f.Halt.Kind().Lingers() } // for the offsets and the lease
 	failed := slices.DeleteFunc(plan.Named(a.movable(foreseen), a.Failed), needsCrashes)
 	crashes, _ := plan.Crashes(a.Profile, a.Setup.Choice)
 	return a.advance(ctx, slices.Concat(failed, crashes, plan.ErrorAndRace(a.movable(foreseen)), a.basic))
-}
-
-// openSharedWorld begins with the last test's failures, and with the most telling faults. Their order saves starts,
-// because the instance that recovers from one fault meets the next.
-func (a *Agenda) openSharedWorld(ctx context.Context, w SharedWay) error {
-	if err := a.retry(ctx, w); err != nil {
-		return err
-	}
-	if err := a.advance(ctx, plan.Opening(a.expect(a.foresee()))); err != nil {
-		return err
-	}
-	if err := w.Observe(ctx); err != nil {
-		return err
-	}
-	return a.advance(ctx, plan.Early(a.Profile, a.movable(a.expect(a.foresee()))))
-}
-
-// retry begins the faults that have failed in the last test. They are planned anew and found by their names, so
-// a fault that no longer fits the program leaves no trace.
-func (a *Agenda) retry(ctx context.Context, w SharedWay) error {
-	if len(a.Failed) == 0 {
-		return nil
-	}
-	if err := w.Observe(ctx); err != nil {
-		return err
-	}
-	_, halvings := plan.Crashes(a.Profile, a.Setup.Choice)
-	known := append(a.expect(a.foresee()), halvings...)
-	if err := a.advance(ctx, plan.Named(a.movable(known), a.Failed)); err != nil {
-		return err
-	}
-	unknown := func(name string) bool {
-		return !slices.ContainsFunc(known, func(f plan.Fault) bool { return f.Name == name })
-	}
-	if !slices.ContainsFunc(a.Failed, unknown) {
-		return nil
-	}
-	searched, err := w.Search(ctx)()
-	if err != nil {
-		return err
-	}
-	return a.advance(ctx, plan.Named(a.movable(a.after(searched).faults), a.Failed))
 }
 
 // movable returns the due faults that may begin before their turn.

@@ -10,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run"
+	"github.com/mqlab/mqlab/labs/migrate"
 )
 
 // foresee returns the faults that need no result of another fault.
@@ -17,8 +18,8 @@ func (a *Agenda) foresee() []plan.Fault {
 	p, c := a.Profile, a.Setup.Choice
 	a.planBasics()
 	p.One, p.Many = slices.Clone(p.One), slices.Clone(p.Many) // their moments may get other names, and runs may share them
-	plan.Relabel(p, c.Only)
-	plan.Relabel(p, c.Accept)
+	migrate.FaultNames(p, c.Only)
+	migrate.FaultNames(p, c.Accept)
 	crashes, _ := plan.Crashes(p, c)
 	occasional, _ := plan.Occasional(p, c)
 	return slices.Concat(crashes, occasional, a.independent(nil).faults)
@@ -62,9 +63,7 @@ func (a *Agenda) independent(mended []plan.Fault) (all planned) {
 	all.add(plan.Limit(a.Setup.Choice, plan.AfterOutages(p)))
 	all.add(plan.Errors(p, c))
 	all.add(plan.Deadlocks(p, c))
-	if _, shared := a.Way.(SharedWay); !shared { // a test in place gets no new faults
-		all.add(plan.InBatches(p, c))
-	}
+	all.add(plan.InBatches(p, c))
 	all.add(plan.Resends(p, a.Setup, labs.HasPlaceholder(a.Scenario.Message)), 0)
 	all.add(slices.Concat(plan.Reorderings(p, c), plan.Later(p, a.Setup)), 0)
 	all.add(plan.Instances(p, c, mended))
@@ -111,7 +110,7 @@ func sampleSize(p *history.Profile, s *history.Setup, sending time.Duration) int
 // SampleSize returns the number of messages that show rare work, or 0 if the test tries no crash in such work.
 func (a *Agenda) SampleSize() int {
 	c := &a.Setup.Choice
-	if !plan.Searches(c.Part) || c.Skips(fault.Crash) || !a.Profile.Traced() {
+	if !plan.Searches(c.Part) || c.Skips(fault.Crash) {
 		return 0
 	}
 	size := sampleSize(a.Profile, a.Setup, a.Way.Sending())

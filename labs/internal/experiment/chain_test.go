@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
@@ -38,7 +38,7 @@ func forgetsWhenBusy(p *runtest.Process, id string) {
 
 func outcomes(h *history.History) map[string]evidence.Outcome {
 	all := map[string]evidence.Outcome{}
-	for _, f := range assert.Findings(h) {
+	for _, f := range verdict.Findings(h) {
 		all[f.Fault] = f.Outcome
 	}
 	return all

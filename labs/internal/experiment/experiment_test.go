@@ -11,11 +11,11 @@ import (
 
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/agenda"
 	"github.com/mqlab/mqlab/labs/internal/run"
-	"github.com/mqlab/mqlab/labs/internal/run/progress"
 )
 
 func TestWorldsFitTheMachine(t *testing.T) {

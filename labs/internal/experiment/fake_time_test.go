@@ -15,15 +15,16 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/agenda"
 	"github.com/mqlab/mqlab/labs/internal/experiment/judge"
-	"github.com/mqlab/mqlab/labs/internal/run/progress"
 	"github.com/mqlab/mqlab/labs/internal/run/runtest"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -36,7 +37,7 @@ type fakeSandbox struct{ runtest.Private }
 func (*fakeSandbox) Save(context.Context) (Snapshot, error) { return io.NopCloser(nil), nil }
 
 func (s *fakeSandbox) Clone(context.Context, Snapshot, time.Duration) (Sandbox, error) {
-	return &fakeSandbox{runtest.Private{Program: s.Program, Scenario: s.Scenario, Setup: s.Setup, Times: s.Times}}, nil
+	return &fakeSandbox{runtest.Private{Program: s.Program, Scenario: s.Scenario, Setup: s.Setup}}, nil
 }
 
 func (*fakeSandbox) Restore(context.Context, Snapshot, time.Duration) error { return nil }
@@ -78,7 +79,7 @@ func withProgram(t *testing.T, handle func(*runtest.Process, string), test func(
 
 func newFakeTest(box *fakeSandbox) *fakeTest {
 	return &fakeTest{fakeSandbox: box, Test: Test{
-		Sandbox: box, Scenario: box.Scenario, First: 500000001, Findings: assert.Findings,
+		Sandbox: box, Scenario: box.Scenario, First: 500000001,
 		Filter:   func() judge.Filter { return noFilter{} },
 		Withhold: func(string) func() { return nil }, Progress: func(progress.Progress) {},
 	}}
@@ -96,7 +97,7 @@ func (f *fakeTest) history(t *testing.T) *history.History {
 // failures returns the cause of each fault that has failed, by its name.
 func failures(h *history.History) map[string]string {
 	causes := map[string]string{}
-	for _, f := range assert.Findings(h) {
+	for _, f := range verdict.Findings(h) {
 		if f.Fails() {
 			causes[f.Fault] = f.Cause
 		}
@@ -113,12 +114,13 @@ const inTheGap = "before write done: order-#"
 func TestARightProgramPassesEveryExperiment(t *testing.T) {
 	withProgram(t, runtest.StoreThenAck, func(t *testing.T, f *fakeTest) {
 		h := f.history(t)
-		if outcome := assert.Verdict(assert.Findings(h)); outcome != assert.Held || len(h.Struck()) < 10 {
+		if outcome := verdict.Of(verdict.Findings(h)); outcome != assert.Held || len(h.Struck()) < 10 {
 			t.Errorf("the outcome of %d faults is %v: %v", len(h.Struck()), outcome, failures(h))
 		}
 	})
 }
 
+// The footprint cannot read the fake stores, so it takes every acknowledged message for done.
 func TestTheComparisonFindsLostAndRepeatedWork(t *testing.T) {
 	for cause, c := range map[string]struct {
 		handle func(*runtest.Process, string)
@@ -137,24 +139,6 @@ func TestTheComparisonFindsLostAndRepeatedWork(t *testing.T) {
 	}
 }
 
-func TestAWrongFootprintHidesNoLoss(t *testing.T) {
-	withProgram(t, runtest.MarkThenWork, func(t *testing.T, f *fakeTest) {
-		f.Times = func(*runtest.World, string) int { return 1 }
-		if got := failures(f.history(t)); got[inTheGap] != "skipped" {
-			t.Errorf("the failures are %v", got)
-		}
-	})
-}
-
-func TestAWrongFootprintAccusesNobody(t *testing.T) {
-	withProgram(t, runtest.StoreThenAck, func(t *testing.T, f *fakeTest) {
-		f.Times = func(*runtest.World, string) int { return 0 }
-		if h := f.history(t); len(failures(h)) > 0 || len(h.Struck()) == 0 {
-			t.Errorf("the failures of %d faults are %v", len(h.Struck()), failures(h))
-		}
-	})
-}
-
 func TestAMessageThatWasSetAsideIsNotLost(t *testing.T) {
 	parksWhatComesAgain := func(p *runtest.Process, id string) {
 		if p.InHand.Redelivered != "" && !p.Has("done", id) {
@@ -168,7 +152,7 @@ func TestAMessageThatWasSetAsideIsNotLost(t *testing.T) {
 		f.Setup.Choice.Only = []string{inTheGap}
 		h := f.history(t)
 		parked := slices.ContainsFunc(h.Messages, func(m history.Message) bool { return m.Place.Name == "parked" })
-		if outcome := assert.Findings(h)[1].Outcome; !parked || outcome == evidence.Lost {
+		if outcome := verdict.Findings(h)[1].Outcome; !parked || outcome == evidence.Lost {
 			t.Errorf("the outcome is %s, and the messages are %+v", outcome, h.Messages)
 		}
 	})
@@ -184,8 +168,8 @@ func TestAFailureThatDoesNotReturnIsSporadic(t *testing.T) {
 	}
 	withProgram(t, dropsOnce, func(t *testing.T, f *fakeTest) {
 		f.Setup.Choice.Only = []string{inTheGap}
-		if trial := f.history(t).Trials[1]; !trial.Experiment.Sporadic {
-			t.Errorf("the fault %q has the experiment %+v", trial.Fault.Name, trial.Experiment)
+		if trial := f.history(t).Trials[1]; !trial.Comparison.Sporadic {
+			t.Errorf("the fault %q has the experiment %+v", trial.Fault.Name, trial.Comparison)
 		}
 	})
 }
@@ -249,15 +233,15 @@ func TestAnArchiveGivesTheSameFindings(t *testing.T) {
 		if err := errors.Join(err, json.Unmarshal(text, &saved)); err != nil {
 			t.Fatal(err)
 		}
-		again, err := saved.JudgeAgain(h, assert.Findings)
+		again, err := saved.JudgeAgain(h)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, want := assert.Findings(again), assert.Findings(h); !reflect.DeepEqual(got, want) {
+		if got, want := verdict.Findings(again), verdict.Findings(h); !reflect.DeepEqual(got, want) {
 			t.Errorf("the findings are\n%+v, want\n%+v", got, want)
 		}
 		clear(saved.References)
-		if _, err := saved.JudgeAgain(h, assert.Findings); err == nil || !strings.Contains(err.Error(), "record this test again") {
+		if _, err := saved.JudgeAgain(h); err == nil || !strings.Contains(err.Error(), "record this test again") {
 			t.Errorf("without the references, the error is %v", err)
 		}
 	})

@@ -3,9 +3,9 @@ package experiment
 import (
 	"context"
 
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/run/baseline"
-	"github.com/mqlab/mqlab/labs/internal/run/progress"
 )
 
 // lines is the result of the run that finds the source lines.

@@ -85,7 +85,7 @@ func notTried(f plan.Fault, why string) *trial { return &trial{Finding: judge.No
 func newQueue(t *Test) *queue {
 	q := &queue{test: t}
 	q.agenda = &agenda.Agenda{
-		Way: q, Scenario: t.Scenario, Setup: &t.known.Setup, Profile: &t.known.Profile, Course: &q.course, Failed: t.Failed, Budget: &t.Budget,
+		Way: q, Scenario: t.Scenario, Setup: &t.known.Setup, Profile: &t.known.Profile, Course: &q.course, Failed: t.Failed,
 	}
 	return q
 }
@@ -186,9 +186,6 @@ type turn struct {
 	queue *queue
 	entry *entry
 }
-
-// Replan has nothing to do, because every world has the same path.
-func (turn) Replan(plan.Fault) {}
 
 // Class waits for the fault's first run, but not for its comparison.
 func (t turn) Class() string {

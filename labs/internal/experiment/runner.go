@@ -12,9 +12,9 @@ import (
 
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/progress"
 	"github.com/mqlab/mqlab/labs/internal/run/record"
 )
 
@@ -278,9 +278,9 @@ func (r *runner) end(ctx context.Context, e *entry, t *trial) {
 	if t.Trial.Stall != nil && (f.Fails() || t.Trial.FaultKind().Hazard.Condition() != "") {
 		r.stalled = append(r.stalled, t.Trial.FaultKind().Hazard)
 	}
-	draft, output := t.Trial, record.CloneOutput(t.Output) // the receiver hides the secrets in place
-	draft.Experiment, draft.Timeline.Moments = nil, slices.Clone(draft.Timeline.Moments)
-	r.test.Progress(progress.Progress{Phase: progress.Injected, Number: len(r.tally.ended), Finding: f, Final: true, Trial: &draft, Output: output})
+	draft, output := t.Trial, record.CloneOutput(t.Output) // the receiver hides the secrets in its copy
+	draft.Comparison, draft.Timeline.Moments = nil, slices.Clone(draft.Timeline.Moments)
+	r.test.Progress(progress.Progress{Phase: progress.Injected, Number: len(r.tally.ended), Finding: f, Trial: &draft, Output: output})
 	if len(r.tally.running) > 0 {
 		r.test.Progress(r.progress(progress.Waiting, r.tally.awaited(&e.known.Profile)))
 	}

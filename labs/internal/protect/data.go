@@ -1,3 +1,4 @@
+// Package protect keeps a test from damaging the data on a server of --reach.
 package protect
 
 import (
@@ -15,12 +16,10 @@ import (
 
 // Data stops the program before a change that may damage the user's data.
 type Data struct {
-	Guard     *harm.Guard
-	Ledger    *ledger.Ledger
-	Fence     clock.Fence // may be nil
-	OwnBroker bool        // the broker ends with the test
-	RealTime  bool
-	Sandbox   harm.Sandbox // may be nil
+	Guard    *harm.Guard
+	Ledger   *ledger.Ledger
+	Fence    clock.Fence // may be nil
+	RealTime bool
 }
 
 // Temporary reports whether a server ends with the test.
@@ -39,7 +38,7 @@ func (d *Data) Inspect(ctx context.Context, i *ledger.Instance, m moment.Moment,
 	case moment.Send:
 		c.Temporary = d.Temporary(m.Target)
 	case moment.Publish:
-		c.Temporary = d.OwnBroker
+		c.Temporary = true
 	}
 	d.Ledger.With(func(r *ledger.Records) {
 		if !d.RealTime && mayHideExpiry(c) {
@@ -53,7 +52,7 @@ func (d *Data) Inspect(ctx context.Context, i *ledger.Instance, m moment.Moment,
 			c.Phase = harm.Working
 		}
 	})
-	switch early, err := d.Guard.Check(ctx, c.In(d.Sandbox)); {
+	switch early, err := d.Guard.Check(ctx, c); {
 	case err != nil:
 		d.Ledger.With(func(r *ledger.Records) { r.Forbid(err) })
 	case early != "":

@@ -1,13 +1,12 @@
 package run
 
 import (
-	"cmp"
-
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/internal/protect"
 	"github.com/mqlab/mqlab/labs/internal/protect/harm"
 	"github.com/mqlab/mqlab/labs/internal/run/baseline"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
+	"github.com/mqlab/mqlab/labs/internal/run/done"
 	"github.com/mqlab/mqlab/labs/internal/run/feed"
 	"github.com/mqlab/mqlab/labs/internal/run/inject"
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
@@ -20,105 +19,113 @@ import (
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
-// Assemble connects the parts of a run.
-func (p *Parts) Assemble(footprint Footprint, way Way) {
-	p.footprint, p.way = footprint, way
-	p.addProtection()
-	p.addProgram()
-	p.addEvidence()
-	p.addMessages()
-	p.addFaults()
+// assemble connects the parts of a run.
+func (r *running) assemble() error {
+	if err := r.addRecords(); err != nil {
+		return err
+	}
+	r.Done = &done.Tracker{Test: r.Test, Profile: r.Profile, Clock: r.env.Clock, Ledger: r.Ledger, Reader: done.NewReader(r.Scenario, r.Probes)}
+	r.addProtection()
+	r.addProgram()
+	r.addEvidence()
+	r.addMessages()
+	r.addFaults()
+	return nil
 }
 
-func (p *Parts) addProtection() {
-	e := &p.env
-	matcher := ledger.Read(p.Ledger, func(r *ledger.Records) *probe.Matcher { return r.Matcher })
+func (r *running) addProtection() {
+	e := &r.env
+	matcher := ledger.Read(r.Ledger, func(records *ledger.Records) *probe.Matcher { return records.Matcher })
+	earlier := probe.NewMatcher(r.Scenario)
+	if !r.known.Surveyed() { // the survey deals with what earlier tests have left
+		for _, number := range e.Earlier {
+			earlier.Add(number)
+		}
+	}
 	ours := func(text string) bool { // must not take the ledger's lock, under which a report hides its values
-		return p.Earlier.Mention([]byte(text)) || matcher.FindEncoded([]byte(text)) != nil
+		return earlier.Find([]byte(text)) != nil || matcher.FindEncoded([]byte(text)) != nil
 	}
-	p.guard = harm.New(harm.Config{
-		Began: cmp.Or(e.Began, e.Clock.Now()), Ours: ours, Message: p.Scenario.Templates(), Locate: p.footprint.Stores().Locate,
-		Disposable: p.Test.Disposable, State: e.State, Warn: p.Progress.WarnLater,
+	guard := harm.New(harm.Config{
+		Began: e.Began, Ours: ours, Message: r.Scenario.Templates(), Locate: r.Done.Stores.Locate, Disposable: r.Test.Disposable, Sandbox: r.world,
 	})
-	data := &protect.Data{
-		Guard: p.guard, Ledger: p.Ledger, Fence: e.Fence, OwnBroker: !e.Setup.Broker.Adopted, RealTime: e.Time == nil, Sandbox: e.Sandbox,
+	data := &protect.Data{Guard: guard, Ledger: r.Ledger, Fence: e.Fence, RealTime: e.Time == nil}
+	if !r.known.Surveyed() || e.Shared.older.Load() == nil { // the guard is about to read the older texts, which later runs then hide too
+		e.Shared.older.Store(guard.Older)
 	}
-	if !p.known.Surveyed() || e.Shared.older.Load() == nil { // the guard is about to read the older texts, which later runs then hide too
-		e.Shared.older.Store(p.guard.Older)
+	if !r.known.Surveyed() || r.Test.Reaches() {
+		r.data = data
 	}
-	if !p.known.Surveyed() || p.Test.Reaches() {
-		p.data = data
-	}
-	p.Hide = e.Shared.Filter(p.Ledger.Hide)
-	p.Ledger.Temporary, p.Ledger.HideOlder = data.Temporary, p.Hide.Older.HideMoment
+	r.Hide = e.Shared.Filter(r.Ledger.Hide)
+	r.Ledger.Temporary, r.Ledger.HideOlder = data.Temporary, r.Hide.Older.HideMoment
 }
 
-func (p *Parts) addProgram() {
-	e := &p.env
-	p.Clock = &clock.Clock{
-		Clock: e.Clock, Time: e.Time, Fence: e.Fence, Wait: p.Test.Wait.Std(), HasServers: e.HasServers,
-		Ledger: p.Ledger, Profile: p.Profile, Course: p.Course, Progress: p.Progress,
+func (r *running) addProgram() {
+	e := &r.env
+	r.Clock = &clock.Clock{
+		Clock: e.Clock, Time: e.Time, Fence: e.Fence, Wait: r.Test.Wait.Std(),
+		Ledger: r.Ledger, Profile: r.Profile, Course: r.Course, Progress: r.Progress,
 	}
-	p.Clock.Broker, _ = e.Source.(clock.Broker)
-	if p.known.Clock.SlowTimer {
-		p.Clock.NoteSlowTimer()
+	r.Clock.Broker, _ = e.Source.(clock.Broker)
+	if r.known.Clock.SlowTimer {
+		r.Clock.NoteSlowTimer()
 	}
-	p.Loop = loop.New(p.Clock, p.Ledger, p.Profile)
-	p.Ledger.Nudge, p.Ledger.Wake = p.Clock.AdvanceDeadlines, p.Loop.Wake
-	p.Supervisor = &instance.Supervisor{
-		Command: e.Command, Group: p.Scenario.DestinationOf("").Readers(), Open: e.Open, Source: p.Source, Known: p.known.Starts,
-		Clock: p.Clock, Loop: p.Loop, Ledger: p.Ledger, Profile: p.Profile, Hide: p.Hide,
-	}
-}
-
-func (p *Parts) addEvidence() {
-	e := &p.env
-	p.Prober = &probes.Prober{
-		Read: e.Read, Check: e.Check, StopProgram: p.Supervisor.Stop, Files: &e.Shared.Probed, Footprint: p.footprint, Test: p.Test,
-		Retention: probes.Retention{Lasted: p.known.RowsLast}, Proven: p.known.Surveyed(),
-		Setup: p.Setup, Clock: e.Clock, Ledger: p.Ledger, Profile: p.Profile, Course: p.Course,
-	}
-	p.Prober.Use(p.Probes)
-	p.Invariants = &probes.Invariants{Prober: p.Prober, Hide: p.Hide.Text}
-	p.Recorder = &record.Recorder{
-		Fence: e.Fence, Test: p.Test, Source: p.Source, Complete: p.way.Complete,
-		Setup: p.Setup, Profile: p.Profile, Course: p.Course, Ledger: p.Ledger, Hide: p.Hide, Prober: p.Prober, Invariants: p.Invariants,
+	r.Loop = loop.New(r.Clock, r.Ledger, r.Profile)
+	r.Ledger.Nudge, r.Ledger.Wake = r.Clock.AdvanceDeadlines, r.Loop.Wake
+	r.Supervisor = &instance.Supervisor{
+		Command: r.Test.Command, Group: r.Scenario.DestinationOf("").Readers(), Open: e.Open, Source: r.Source, Known: r.known.Starts,
+		Clock: r.Clock, Loop: r.Loop, Ledger: r.Ledger, Profile: r.Profile, Hide: r.Hide,
 	}
 }
 
-func (p *Parts) addMessages() {
-	e, patience := &p.env, Patience(p.Scenario)
-	p.client = &request.Client{
+func (r *running) addEvidence() {
+	e := &r.env
+	r.Prober = &probes.Prober{
+		Read: e.Read, Check: e.Check, StopProgram: r.Supervisor.Stop, Files: &e.Shared.Probed, Footprint: r.Done, Test: r.Test,
+		Retention: probes.Retention{Lasted: r.known.RowsLast}, Proven: r.known.Surveyed(),
+		Setup: r.Setup, Clock: e.Clock, Ledger: r.Ledger, Profile: r.Profile, Course: r.Course,
+	}
+	r.Prober.Use(r.Probes)
+	r.Done.Prober = r.Prober
+	r.Invariants = &probes.Invariants{Prober: r.Prober, Hide: r.Hide.Text}
+	r.Recorder = &record.Recorder{
+		Fence: e.Fence, Test: r.Test, Source: r.Source,
+		Setup: r.Setup, Profile: r.Profile, Course: r.Course, Ledger: r.Ledger, Hide: r.Hide, Prober: r.Prober, Invariants: r.Invariants,
+	}
+}
+
+func (r *running) addMessages() {
+	e, patience := &r.env, Patience(r.Scenario)
+	r.client = &request.Client{
 		Call: e.Call, Patience: patience,
-		Clock: p.Clock, Ledger: p.Ledger, Profile: p.Profile, Supervisor: p.Supervisor, Prober: p.Prober,
+		Clock: r.Clock, Ledger: r.Ledger, Profile: r.Profile, Supervisor: r.Supervisor, Prober: r.Prober,
 	}
-	p.Waiter = &wait.Waiter{
-		Patience: patience, Source: p.Source, Unnumbered: p.Scenario.Supply() > 0, Known: p.known.Waits,
-		Clock: p.Clock, Loop: p.Loop, Ledger: p.Ledger, Profile: p.Profile, Course: p.Course, Progress: p.Progress,
-		Supervisor: p.Supervisor, Prober: p.Prober, Client: p.client,
+	r.Waiter = &wait.Waiter{
+		Patience: patience, Source: r.Source, Unnumbered: r.Scenario.Supply() > 0, Known: r.known.Waits,
+		Clock: r.Clock, Loop: r.Loop, Ledger: r.Ledger, Profile: r.Profile, Course: r.Course, Progress: r.Progress,
+		Supervisor: r.Supervisor, Prober: r.Prober, Client: r.client,
 	}
-	p.Feeder = &feed.Feeder{
-		Scenario: p.Scenario, Reserve: e.Reserve, First: p.known.First, SentWord: e.SentWord, Patience: patience, Source: p.Source,
-		Clock: p.Clock, Loop: p.Loop, Ledger: p.Ledger, Profile: p.Profile, Supervisor: p.Supervisor,
-		Waiter: p.Waiter, Prober: p.Prober, Client: p.client,
+	r.Feeder = &feed.Feeder{
+		Scenario: r.Scenario, Reserve: e.Reserve, First: r.known.First, SentWord: e.SentWord, Patience: patience, Source: r.Source,
+		Clock: r.Clock, Loop: r.Loop, Ledger: r.Ledger, Profile: r.Profile, Supervisor: r.Supervisor,
+		Waiter: r.Waiter, Prober: r.Prober, Done: r.Done, Client: r.client,
 	}
 }
 
-func (p *Parts) addFaults() {
-	patience := Patience(p.Scenario)
-	p.Injector = &inject.Injector{
-		World: p.way, Outage: p.Test.Outage.Std(), Patience: patience, Source: p.Source,
-		Setup: p.Setup, Profile: p.Profile, Course: p.Course, Progress: p.Progress, Clock: p.Clock, Loop: p.Loop, Ledger: p.Ledger,
-		Supervisor: p.Supervisor, Prober: p.Prober, Client: p.client, Waiter: p.Waiter, Feeder: p.Feeder,
+func (r *running) addFaults() {
+	patience := Patience(r.Scenario)
+	r.Injector = &inject.Injector{
+		BeforeFollowUp: r.beforeFollowUp, Invariants: r.Invariants, Done: r.Done, Outage: r.Test.Outage.Std(), Patience: patience, Source: r.Source,
+		Setup: r.Setup, Profile: r.Profile, Course: r.Course, Clock: r.Clock, Loop: r.Loop, Ledger: r.Ledger,
+		Supervisor: r.Supervisor, Prober: r.Prober, Client: r.client, Waiter: r.Waiter, Feeder: r.Feeder,
 	}
-	p.Profiler = &baseline.Profiler{
-		Patience: patience, Fence: p.env.Fence, Source: p.Source, Hide: p.Hide, Footprint: p.footprint, EndPeriod: p.way.EndPeriod,
-		Trial: read.Trials(p.Ledger)[0], Background: p.known.Background,
-		Profile: p.Profile, Course: p.Course, Progress: p.Progress, Clock: p.Clock, Loop: p.Loop, Ledger: p.Ledger,
-		Supervisor: p.Supervisor, Prober: p.Prober, Waiter: p.Waiter, Feeder: p.Feeder,
+	r.Profiler = &baseline.Profiler{
+		Patience: patience, Source: r.Source, Hide: r.Hide, Done: r.Done, Invariants: r.Invariants,
+		Trial: read.Trials(r.Ledger)[0], Background: r.known.Background,
+		Profile: r.Profile, Course: r.Course, Progress: r.Progress, Clock: r.Clock, Loop: r.Loop, Ledger: r.Ledger,
+		Supervisor: r.Supervisor, Prober: r.Prober, Waiter: r.Waiter, Feeder: r.Feeder,
 	}
-	p.Lines = &baseline.LineFinder{
-		Code: p.Setup.Choice.Code, Profile: p.Profile, Course: p.Course, Progress: p.Progress, Clock: p.env.Clock, Ledger: p.Ledger,
-		Supervisor: p.Supervisor, Waiter: p.Waiter, Feeder: p.Feeder,
+	r.Lines = &baseline.LineFinder{
+		Code: r.Setup.Choice.Code, Profile: r.Profile, Course: r.Course, Progress: r.Progress, Clock: r.env.Clock, Ledger: r.Ledger,
+		Supervisor: r.Supervisor, Waiter: r.Waiter, Feeder: r.Feeder,
 	}
 }

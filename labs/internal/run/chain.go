@@ -49,7 +49,7 @@ func (r *running) seemsUnharmed() bool {
 // soFar returns the recording while the program rests.
 func (r *running) soFar() Recording {
 	rec, h := r.recording, r.Recorder.History()
-	rec.History, rec.Skipped, rec.Sent, rec.Output = h, r.skipped(), r.sent(), r.Finish(h)
+	rec.History, rec.Skipped, rec.Sent, rec.Output = h, r.skipped(), r.sent(), r.complete(h)
 	r.Recorder.AddRecovery(h, len(h.Trials)-1)
 	return r.numbers.asScripted(rec)
 }
@@ -96,21 +96,21 @@ func (r Recording) LastEpisode() Recording {
 			h.Messages, r.Sent = append(h.Messages, m), append(r.Sent, sent)
 		}
 	}
-	keepProbed(&h, own)
+	keepProbed(&h.Trials[1], own)
 	r.History, r.Script.Episodes, r.Looks = &h, r.Script.Episodes[last:], r.Looks[last:]
 	r.Output = append(r.Output[:1:1], r.Output[trial])
 	return r
 }
 
 // keepProbed leaves only some messages in the results of the probes.
-func keepProbed(h *history.History, numbers map[string]bool) {
-	h.Looks, h.Order = slices.Clone(h.Looks), slices.Clone(h.Order)
-	for i := range h.Looks {
-		h.Looks[i].Changed = maps.Clone(h.Looks[i].Changed)
-		maps.DeleteFunc(h.Looks[i].Changed, func(number string, _ int) bool { return !numbers[number] })
+func keepProbed(t *history.Trial, numbers map[string]bool) {
+	t.Shown, t.Order = slices.Clone(t.Shown), slices.Clone(t.Order)
+	for i := range t.Shown {
+		t.Shown[i] = maps.Clone(t.Shown[i])
+		maps.DeleteFunc(t.Shown[i], func(number string, _ int) bool { return !numbers[number] })
 	}
-	for i, order := range h.Order {
-		h.Order[i] = slices.DeleteFunc(slices.Clone(order), func(number string) bool { return !numbers[number] })
+	for i, order := range t.Order {
+		t.Order[i] = slices.DeleteFunc(slices.Clone(order), func(number string) bool { return !numbers[number] })
 	}
 }
 

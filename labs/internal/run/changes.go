@@ -55,7 +55,7 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 		f.Unread = append(f.Unread, cmp.Or(u.Store, u.Name))
 		isWork := u.Store != "" || r.watch.wrote(store.Family(u.Name))
 		if isWork && !r.ignores(u.Store, u.Name) {
-			f.Gaps = append(f.Gaps, history.Gap{Place: r.Hide.Older.HideName(u.Name), Why: r.Hide.Text(u.Err.Error()), Unread: true, Counts: len(r.Setup.Probes) == 1})
+			f.Gaps = append(f.Gaps, history.Gap{Place: r.Hide.Older.HideName(u.Name), Why: r.Hide.Text(u.Err.Error()), Unread: true, Counts: len(r.Probes) == 0})
 		}
 	}
 	return f, nil
@@ -77,7 +77,7 @@ func (r *running) addUnlisted(ctx context.Context, o *compare.Changes, queue sto
 	if len(servers) == 0 {
 		return
 	}
-	tables, _ := r.footprint.Stores().Read(ctx, true) // a message in an unread table counts as lost
+	tables, _ := r.Done.Stores.Read(ctx, true) // a message in an unread table counts as lost
 	for _, t := range tables {
 		if slices.Contains(servers, t.Store) {
 			table := compare.Table{Kind: t.Kind, Columns: t.Columns, After: slices.Clone(t.Rows), InQueue: queue.Has(t)}
@@ -219,7 +219,7 @@ func (r *running) isReached(server string) bool {
 	if !r.Test.Reaches() {
 		return false
 	}
-	inside, _ := r.env.Sandbox.Holds(server)
+	inside, _ := r.world.Holds(server)
 	return !inside
 }
 

@@ -11,7 +11,7 @@ import (
 // references would only show the same, and each of them costs a start.
 func (r *running) requireValidMessage(ctx context.Context) error {
 	exception := ledger.Read(r.Ledger, func(records *ledger.Records) string { return r.Hide.Exception(records.Instances) })
-	if hasProbe := len(r.Setup.Probes) > 1; hasProbe || exception == "" {
+	if hasProbe := len(r.Probes) > 0; hasProbe || exception == "" {
 		return nil
 	}
 	found, unseen := r.look(ctx)

@@ -46,21 +46,21 @@ type Knowledge struct {
 func (k Knowledge) Surveyed() bool { return k.Ledger != nil }
 
 // knowledge returns what a closed run has learned.
-func (p *Parts) knowledge() (k Knowledge, err error) {
-	k = Knowledge{First: p.known.First, Setup: *p.Setup, Starts: p.Supervisor.Knowledge(), Loading: p.Supervisor.Loading()}
-	p.Ledger.With(func(r *ledger.Records) { k.Groups = slices.Collect(maps.Keys(r.Contact.Groups)) })
-	if !p.Ledger.HasMessages() {
+func (r *running) knowledge() (k Knowledge, err error) {
+	k = Knowledge{First: r.known.First, Setup: *r.Setup, Starts: r.Supervisor.Knowledge(), Loading: r.Supervisor.Loading()}
+	r.Ledger.With(func(records *ledger.Records) { k.Groups = slices.Collect(maps.Keys(records.Contact.Groups)) })
+	if !r.Ledger.HasMessages() {
 		return k, nil
 	}
-	k.Ledger, k.Clock, k.Waits, k.Background = new(p.Ledger.Knowledge()), p.Clock.Facts(), p.Waiter.Known, p.Profiler.Background
-	k.LastLine = ledger.Read(p.Ledger, func(r *ledger.Records) moment.Line { return r.Trials[0].Line })
-	k.RowsLast, k.Sending, k.EventServer = p.Prober.Retention.Lasted, p.Feeder.Took(), p.Prober.EventServer()
-	k.Tallies, k.Erased = p.known.Tallies, p.known.Erased
-	if !p.known.Surveyed() { // all runs that are compared must leave out the same
-		k.Tallies, k.Erased = p.upkeep.tallies(), p.erased
+	k.Ledger, k.Clock, k.Waits, k.Background = new(r.Ledger.Knowledge()), r.Clock.Facts(), r.Waiter.Known, r.Profiler.Background
+	k.LastLine = ledger.Read(r.Ledger, func(records *ledger.Records) moment.Line { return records.Trials[0].Line })
+	k.RowsLast, k.Sending, k.EventServer = r.Prober.Retention.Lasted, r.Feeder.Took(), r.Prober.EventServer()
+	k.Tallies, k.Erased = r.known.Tallies, r.known.Erased
+	if !r.known.Surveyed() { // all runs that are compared must leave out the same
+		k.Tallies, k.Erased = r.upkeep.tallies(), r.erased
 	}
-	if k.Footprint = p.known.Footprint; k.Footprint == nil {
-		k.Footprint, err = p.footprint.Save()
+	if k.Footprint = r.known.Footprint; k.Footprint == nil {
+		k.Footprint, err = r.Done.Save()
 	}
 	return k, err
 }

@@ -21,7 +21,7 @@ func recordingOf(number int64) Recording {
 	row := store.Row{Key: "order-" + n, Values: map[string]string{"id": id, "upper": strings.ToUpper(id)}}
 	changes := compare.Changes{Numbers: []string{n}, Tables: compare.Tables{{Name: "orders"}: {After: []store.Row{row}}}}
 	return Recording{
-		History: &history.History{Looks: []history.Look{{Changed: history.Counts{n: 1}}}},
+		History: &history.History{Trials: []history.Trial{{Shown: []history.Counts{{n: 1}}}}},
 		Output:  []map[string]*launch.Tail{{"consumer": new(launch.Tail("paid " + n))}},
 		Looks:   []Look{{Changes: changes}},
 	}
@@ -44,8 +44,8 @@ func TestARecordingHasTheNumbersOfItsScript(t *testing.T) {
 		t.Error(diff)
 	}
 	got := n.asScripted(original)
-	if got.History.Looks[0].Changed["500000001"] != 1 || string(*got.Output[0]["consumer"]) != "paid 500000001" {
-		t.Errorf("the probe shows %v, and the output is %s", got.History.Looks, *got.Output[0]["consumer"])
+	if got.History.Trials[0].Shown[0]["500000001"] != 1 || string(*got.Output[0]["consumer"]) != "paid 500000001" {
+		t.Errorf("the probe shows %v, and the output is %s", got.History.Trials[0].Shown, *got.Output[0]["consumer"])
 	}
 	if diff := cmp.Diff(recordingOf(fresh).Looks, original.Looks); diff != "" {
 		t.Errorf("the original has changed: %s", diff)

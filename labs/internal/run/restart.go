@@ -8,9 +8,12 @@ import (
 
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/progress"
+	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/compare"
-	"github.com/mqlab/mqlab/labs/internal/run/progress"
+	"github.com/mqlab/mqlab/labs/internal/run/read"
+	"github.com/mqlab/mqlab/labs/internal/run/wait"
 	"github.com/mqlab/mqlab/labs/internal/store"
 	"github.com/mqlab/mqlab/labs/probe"
 )
@@ -20,7 +23,7 @@ import (
 func (r *running) startAgain(ctx context.Context) error {
 	first := r.Supervisor.Latest()
 	before, unseen := r.look(ctx)
-	if err := r.footprint.StartAgain(ctx); err != nil || r.Supervisor.Latest() == first {
+	if err := r.prepareForFaults(ctx); err != nil || r.Supervisor.Latest() == first {
 		return err
 	}
 	after, alsoUnseen := r.look(ctx)
@@ -32,6 +35,53 @@ func (r *running) startAgain(ctx context.Context) error {
 	if r.erased != nil {
 		r.Progress.Report(progress.Progress{Phase: progress.Warning, Name: history.ErasedByRestart(r.erased)})
 	}
+	return nil
+}
+
+// prepareForFaults replaces the instance that has settled.
+func (r *running) prepareForFaults(ctx context.Context) error {
+	if err := r.replace(ctx); err != nil {
+		return err
+	}
+	return r.Waiter.HurryLateWork(ctx, r.Profiler.WarmUp)
+}
+
+// replace leaves a program with uncommitted messages alone, because only a fault may get the blame for their duplicates.
+func (r *running) replace(ctx context.Context) error {
+	if r.Profile.Rhythm.Lags || r.Profile.Rhythm.Silent {
+		r.Ledger.With(func(records *ledger.Records) { records.Latest().Ahead = false })
+		return nil
+	}
+	if !r.Done.HasLearned() && r.Course.Ahead == 0 {
+		return nil
+	}
+	if err := r.Waiter.Retire(ctx); err != nil {
+		return err
+	}
+	t := r.faultless()
+	err := r.Feeder.Finish(ctx, t, timing.Window{Hasty: true})
+	if r.Profiler.GoesOn(err) {
+		err = r.tryNewInstance(ctx, t)
+	}
+	r.Course.Stuck = t.Stall != nil
+	if r.Course.Stuck {
+		t.Stall.LastLook = true // the set-up has worked before
+	}
+	return err
+}
+
+// tryNewInstance gives the second instance a message without a fault.
+func (r *running) tryNewInstance(ctx context.Context, t *ledger.Trial) error {
+	if err := r.Profiler.WarmUp(ctx, timing.Armed(r.Profile)); err != nil {
+		return err
+	}
+	if r.Clock.WasSetBack() && !r.Prober.Done(t) { // the first instance may have left a lease that begins in the future
+		r.Clock.StayAhead()
+		if _, err := r.Waiter.Settle(ctx, wait.Settling{Trials: []*ledger.Trial{t}}); err != nil {
+			return err
+		}
+	}
+	r.Done.Confirm(ctx, read.Last(t))
 	return nil
 }
 

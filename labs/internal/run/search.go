@@ -24,30 +24,30 @@ type Searched struct {
 }
 
 // Searched returns what the starts and the crashes so far have shown, without a sample.
-func (p *Parts) Searched() (s Searched) {
-	p.Ledger.With(func(r *ledger.Records) {
-		for _, i := range r.Instances {
+func (r *running) Searched() (s Searched) {
+	r.Ledger.With(func(records *ledger.Records) {
+		for _, i := range records.Instances {
 			s.Rewrites = append(s.Rewrites, i.Rewrites)
 			if i.Subscriptions > 0 {
 				s.Starts = append(s.Starts, i.Startup)
 			}
 		}
-		for _, t := range r.Trials {
+		for _, t := range records.Trials {
 			restarted := t.Point > 0 && t.Timeline.Restart > 0
-			if restarted && p.Prober.Work().Done([]*ledger.Trial{t}) {
-				s.Recoveries = append(s.Recoveries, p.recoveryOf(t, r.Instances[t.Timeline.Restart-1]))
+			if restarted && r.Prober.Work().Done([]*ledger.Trial{t}) {
+				s.Recoveries = append(s.Recoveries, r.recoveryOf(t, records.Instances[t.Timeline.Restart-1]))
 			}
 		}
 	})
 	return s
 }
 
-func (p *Parts) recoveryOf(t *ledger.Trial, next *ledger.Instance) plan.Recovery {
+func (r *running) recoveryOf(t *ledger.Trial, next *ledger.Instance) plan.Recovery {
 	followUps := read.Numbers(t.Messages[t.Fed+1:])
 	line := slices.DeleteFunc(units.Without(t.Recovery, followUps), func(m moment.Moment) bool { return m.Instance != next.ID })
 	return plan.Recovery{
 		Fault:    plan.Fault{Injection: t.Fault, WarmUp: t.Fault.Halt.Nth > 1 || t.Fault.Halt.Size > 0},
-		Line:     p.Profiler.WithoutPeriodicJobs(line),
+		Line:     r.Profiler.WithoutPeriodicJobs(line),
 		Point:    t.Point,
 		Starting: len(next.Startup),
 	}
@@ -55,8 +55,8 @@ func (p *Parts) recoveryOf(t *ledger.Trial, next *ledger.Instance) plan.Recovery
 
 // Class describes the result of a crash: the probes right after the crash and after the
 // recovery, and the files and servers that the next instance changed for the redelivery.
-func (p *Parts) Class(result inject.Result) string {
-	return read.Locked(p.Ledger, func() string {
+func (r *running) Class(result inject.Result) string {
+	return read.Locked(r.Ledger, func() string {
 		t := result.Trial
 		if !t.Struck() {
 			return ""
@@ -65,6 +65,6 @@ func (p *Parts) Class(result inject.Result) string {
 		for _, m := range t.Recovery[t.Recovery.Arrival()+1:].Steps() {
 			changed[m.Object()] = true
 		}
-		return fmt.Sprint(result.Left, p.Prober.Times(t.Messages[t.Fed]), slices.Sorted(maps.Keys(changed)))
+		return fmt.Sprint(result.Left, r.Prober.Times(t.Messages[t.Fed]), slices.Sorted(maps.Keys(changed)))
 	})
 }

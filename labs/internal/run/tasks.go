@@ -36,7 +36,7 @@ func Survey(ctx context.Context, w World, k Knowledge) (learned Knowledge, r Rec
 func (r *running) survey(ctx context.Context) error {
 	r.watch.begin()
 	steps := []func(context.Context) error{
-		r.Profiler.Run, r.footprint.Watch, r.checkProbes, r.requireValidMessage, r.Profiler.LearnEvents, r.shortenPolls, r.startAgain,
+		r.Profiler.Run, r.learnFootprint, r.checkProbes, r.requireValidMessage, r.Profiler.LearnEvents, r.shortenPolls, r.startAgain,
 	}
 	if r.Scenario.Supply() > 0 {
 		steps = []func(context.Context) error{r.shortenPolls, r.Profiler.RunSingle, r.checkProbes}
@@ -46,7 +46,7 @@ func (r *running) survey(ctx context.Context) error {
 			return err
 		}
 	}
-	if len(r.Setup.Probes) == 1 {
+	if len(r.Probes) == 0 {
 		if err := r.Profiler.RequireFinishedAttempt(); err != nil {
 			return err
 		}

@@ -40,10 +40,10 @@ type writer struct {
 }
 
 // noteUpkeep takes each request of the program.
-func (p *Parts) noteUpkeep(i *ledger.Instance, m moment.Moment, ops []operation.Operation) {
-	if m.Redis && p.Profile.Source.Jobs {
-		by := writer{instance: i.ID, pid: cmp.Or(m.Worker, i.Process.PID()), idle: !read.Locked(p.Ledger, i.InHand)}
-		p.upkeep.note(by, m, ops)
+func (r *running) noteUpkeep(i *ledger.Instance, m moment.Moment, ops []operation.Operation) {
+	if m.Redis && r.Profile.Source.Jobs {
+		by := writer{instance: i.ID, pid: cmp.Or(m.Worker, i.Process.PID()), idle: !read.Locked(r.Ledger, i.InHand)}
+		r.upkeep.note(by, m, ops)
 	}
 }
 

@@ -67,8 +67,8 @@ func (w *watch) lastChange(number string) (c change) {
 	return c
 }
 
-// Inspect takes a change that the program is about to make.
-func (r *running) Inspect(ctx context.Context, m moment.Moment) {
+// watchChange takes a change that the program is about to make.
+func (r *running) watchChange(ctx context.Context, m moment.Moment) {
 	w, look := &r.watch, false
 	w.with(func() {
 		w.addFile(m)

@@ -77,7 +77,7 @@ func (s *Sandbox) SetUp(ctx context.Context) error {
 	}
 	s.setup.Fence, s.setup.Clock = s.Fence, s.Clock()
 	visits := s.Fence.Visits()
-	err := s.setup.Start(ctx, &labs.Test{Setup: s.Test.Setup, Env: s.setupEnv()}, s.Patience)
+	err := s.setup.SetUp(ctx, &labs.Test{Setup: s.Test.Setup, Env: s.setupEnv()}, s.Patience)
 	s.filled = s.Fence.Visits() > visits
 	s.notes.mu.Lock()
 	s.notes.refused = nil

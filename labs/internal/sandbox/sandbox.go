@@ -220,7 +220,7 @@ func (s *Sandbox) Env() (env []string) {
 		env = append(env, c.group.Env()...)
 	}
 	for _, server := range s.network.Declared {
-		if server.Name == string(labs.ProbePostgres) && !s.isSet("PGHOST") { // as without the sandbox
+		if server.Name == string(labs.ProbePostgres) && !s.isSet("PGHOST") {
 			env = append(env, "PGHOST=127.0.0.1")
 		}
 	}

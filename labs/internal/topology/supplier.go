@@ -82,7 +82,7 @@ func (s *Supplier) covers(r wire.Resource) bool {
 		return isExchange
 	}
 	isTested := !isExchange && r.Name == s.scenario.Destination.Name()
-	return !s.scenario.Test.InPlace && !isTested
+	return !isTested
 }
 
 func (s *Supplier) named(r wire.Resource) bool {

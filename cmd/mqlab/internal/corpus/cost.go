@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/labs/migrate"
 )
 
 // cost is what mqlab has spent on a case, in seconds. The set-up of the case does not count.
@@ -43,7 +44,7 @@ func saveCost(dir string) error {
 func historyIn(dir string) (h *history.History) {
 	_ = filepath.WalkDir(filepath.Join(dir, "runs"), func(path string, _ fs.DirEntry, err error) error { // as above
 		if h == nil && filepath.Base(path) == history.File {
-			h, err = history.Load(path)
+			h, err = migrate.LoadHistory(path)
 		}
 		return err
 	})

@@ -12,7 +12,6 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
@@ -145,7 +144,7 @@ func reportOf(text []byte) (*history.History, *report.Document, error) {
 	if err := json.Unmarshal(r.History, &saved); err != nil {
 		return nil, nil, fmt.Errorf("read the recorded history: %w", err)
 	}
-	h, err := explore.JudgeAgain(&saved, bytes.NewReader(r.Runs), assert.Findings)
+	h, err := explore.JudgeAgain(&saved, bytes.NewReader(r.Runs))
 	if err != nil {
 		return nil, nil, err
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/internal/steps"
 	"github.com/mqlab/mqlab/internal/units"
@@ -47,7 +47,7 @@ func falseSteps(h *history.History, trial int, f *evidence.Finding, s *report.St
 			switch text := step.String(); {
 			case row.Right == "(left out)" && row.Left == text && !storesLack(h, trial, f, step):
 				falsehoods = append(falsehoods, text+" is said to be left out, but the stores lack nothing of it")
-			case isRepeated && label == text && timesLogged(h, trial, step) < 2 && h.Harmed(trial, f).Trial == trial:
+			case isRepeated && label == text && timesLogged(h, trial, step) < 2 && h.Experiment(trial).Harmed(f).Trial == trial:
 				falsehoods = append(falsehoods, text+" is said to come again, but the log does not have it twice")
 			}
 		}
@@ -57,8 +57,8 @@ func falseSteps(h *history.History, trial int, f *evidence.Finding, s *report.St
 
 // storesLack reports whether a place of a step differs in another way than by extra rows. Without a table, any place may.
 func storesLack(h *history.History, trial int, f *evidence.Finding, step steps.Action) bool {
-	damage := h.DamageOf(trial, f)
-	if isInProbe := damage == nil && len(h.Setup.Probes) > 1; isInProbe || f.Outcome == evidence.Stuck { // no comparison shows the harm
+	damage := h.Experiment(trial).DamageOf(f)
+	if isInProbe := damage == nil && len(h.Setup.Probes) > 0; isInProbe || f.Outcome == evidence.Stuck { // no comparison shows the harm
 		return true
 	}
 	var tables []string
@@ -145,7 +145,7 @@ func TestAFaultThatDoesTwoKindsOfHarmNeedsBothAllowed(t *testing.T) {
 	h, crash := beforeTheAck(t, "redelivery-harms-thrice")
 	for allowed, fails := range map[string]bool{"lost": true, "duplicated": true, "lost duplicated": false} {
 		h.Setup.Choice.Allow = strings.Fields(allowed)
-		if f := assert.Findings(h)[crash]; f.Fails() != fails {
+		if f := verdict.Findings(h)[crash]; f.Fails() != fails {
 			t.Errorf("with --allow %s, the finding is %s", allowed, &f)
 		}
 	}
@@ -155,7 +155,7 @@ func TestAnOlderAcceptFileStillCoversASecondItem(t *testing.T) {
 	t.Parallel()
 	h, crash := beforeTheAck(t, "redelivery-takes-second-seat")
 	h.Setup.Choice.Accept = []string{"lost: before the ack"}
-	if f := assert.Findings(h)[crash]; f.Outcome != evidence.Duplicated || f.Fails() {
+	if f := verdict.Findings(h)[crash]; f.Outcome != evidence.Duplicated || f.Fails() {
 		t.Errorf("the finding is %s", &f)
 	}
 }

@@ -20,7 +20,7 @@ func (d *defect) comparison() *report.Comparison {
 		return &report.Comparison{Left: "one " + rival, Right: "another " + rival, Rows: abridged(d.raceRows())}
 	}
 	switch {
-	case d.steps.Own == nil, d.kind.Spoils() && d.finding.Outcome != evidence.Lost, d.repeatsUnseen(), d.history.ErasedAtStart(d.finding):
+	case d.steps.Own == nil, d.kind.Spoils() && d.finding.Outcome != evidence.Lost, d.repeatsUnseen(), d.history.State.ErasedAtStart(d.finding):
 		return nil
 	}
 	return &report.Comparison{Message: d.subject.ID, Left: "without the fault", Right: "with the fault", Rows: abridged(joined(folded(d.rows(), d.trial.Timeline.Endless)))}

@@ -30,7 +30,7 @@ type defect struct {
 	steps       steps.Comparison // of the subject
 }
 
-// Stories returns the story of each finding, or nil for a finding without a blame; see assert.Blame.
+// Stories returns the story of each finding, or nil for a finding without a blame; see blame.Assign.
 func Stories(h *history.History, findings []evidence.Finding) []*report.Story {
 	stories, p := make([]*report.Story, len(findings)), newPath(h)
 	for i, f := range findings {
@@ -49,12 +49,12 @@ func Stories(h *history.History, findings []evidence.Finding) []*report.Story {
 
 func (d *defect) lookUpTrial() {
 	h := d.history
-	d.trial, d.differences = &h.Trials[d.index], h.DamageOf(d.index, d.finding)
-	if m := h.Harmed(d.index, d.finding); m != nil {
+	d.trial, d.differences = &h.Trials[d.index], h.Experiment(d.index).DamageOf(d.finding)
+	if m := h.Experiment(d.index).Harmed(d.finding); m != nil {
 		d.victim = *m
 	}
 	if s := d.blame.Subject; s != nil {
-		d.subject, d.steps = d.message(s.Number), h.Run(d.index).Compare(s.Number).Without(s.Without)
+		d.subject, d.steps = d.message(s.Number), h.Experiment(d.index).Run(&h.Profile).Compare(s.Number).Without(s.Without)
 	}
 }
 

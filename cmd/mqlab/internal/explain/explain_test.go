@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/blame"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -49,13 +49,13 @@ func harm(h *history.History, kind *fault.Kind, work, recovery moment.Line, outc
 		trial.Before = &work[len(work)-1]
 	}
 	h.Trials = []history.Trial{{}, trial}
-	failure := evidence.Finding{Outcome: outcome, Cause: cause, Messages: []evidence.Handled{{ID: "m", Outcome: outcome}}}
+	failure := evidence.Finding{Outcome: outcome, Cause: cause, Probe: "SELECT id FROM paid", Messages: []evidence.Handled{{ID: "m", Outcome: outcome}}}
 	return []evidence.Finding{{}, failure}
 }
 
 // tell blames and explains some findings, as a test does when it is over.
 func tell(h *history.History, findings []evidence.Finding) []*report.Story {
-	assert.Blame(h, findings)
+	blame.Assign(h, findings)
 	return Stories(h, findings)
 }
 
@@ -229,12 +229,12 @@ func TestALateMessageIsBlamedInsideItsTransaction(t *testing.T) {
 
 func TestABatchIsComparedWithItsMessagesOneByOne(t *testing.T) {
 	h := historyOf("UPDATE paid SET sum; ack")
-	h.Trials = []history.Trial{{Experiment: new(history.Experiment), Totals: []history.Difference{{Place: "paid.sum", Want: "6", Got: "4"}}}}
+	h.Trials = []history.Trial{{Comparison: new(history.Comparison), Totals: []history.Difference{{Place: "paid.sum", Want: "6", Got: "4"}}}}
 	s := tell(h, []evidence.Finding{{Fault: "baseline run", Outcome: evidence.Lost}})[0]
 	if !strings.Contains(s.Title, "arrive together") || strings.Contains(s.DiffTitle(), "fault") {
 		t.Errorf("%s: %s", s.Title, s.DiffTitle())
 	}
-	h.Trials[0].Experiment.Erratic = true
+	h.Trials[0].Comparison.Erratic = true
 	if s = tell(h, []evidence.Finding{{Fault: "baseline run", Outcome: evidence.Lost}})[0]; strings.Contains(s.Title+s.DiffTitle(), "together") {
 		t.Errorf("two references are told as %s: %s", s.Title, s.DiffTitle())
 	}
@@ -405,23 +405,24 @@ func TestRewordingAReasonDoesNotMoveTheLine(t *testing.T) {
 	}{
 		"marker-deleted": {"INSERT INTO seen; INSERT INTO paid; ack; delivery; DELETE FROM seen; ack", func(*history.History) {}, "a:5"},
 		"redone": {"INSERT INTO seen; INSERT INTO paid; INSERT INTO audit; ack", func(h *history.History) {
-			h.Setup.Probes[0] = history.Probe{Kind: labs.ProbeState}
-			h.Messages[0].Differences = []history.Difference{{Place: "audit", Text: "audit has 2 rows, not 1", Surplus: true}}
+			h.Setup.Probes, h.Trials[1].Shown = nil, nil
+			h.Messages[0].Differences = []history.Difference{{Place: "audit", Text: "audit has 2 rows, not 1", Surplus: true, Times: 2}}
 		}, "a:3"},
 		"post-repeated": {"INSERT INTO seen; POST /charges; ack", func(h *history.History) {
 			post := history.Post{Line: "POST /charges", Probed: true}
 			h.Messages[0].Work.Posts = []history.Post{post, post}
 		}, "a:2"},
 		"event-lost": {"INSERT INTO paid; publish; ack", func(h *history.History) {
-			h.Profile.One[2].Target, h.Profile.Events, h.Looks[0].Changed["7"] = "shipping", history.Events{"shipping": 1}, 1
+			h.Profile.One[2].Target, h.Profile.Events, h.Trials[1].Shown[0]["7"] = "shipping", history.Events{"shipping": 1}, 1
+			h.Messages[0].Differences = []history.Difference{{Place: history.EventsTo + "shipping", Whole: true}}
 			h.Messages[0].Unsent = []history.Publication{{To: "shipping", Names: history.NamesOf("shipping", false), Unconfirmed: true}}
 		}, "a:2"},
 	} {
 		h := historyOf(c.path)
-		h.Course.Stage, h.Messages[0].Deliveries, h.Looks = history.Faults, 2, []history.Look{{Changed: history.Counts{"7": 2}}}
-		h.Trials = []history.Trial{{}, {Kind: fault.Kill.ID, Where: "somewhere"}}
+		h.Course.Stage, h.Messages[0].Deliveries = history.Faults, 2
+		h.Trials = []history.Trial{{}, {Kind: fault.Kill.ID, Where: "somewhere", Shown: []history.Counts{{"7": 2}}}}
 		c.change(h)
-		findings := assert.Findings(h)
+		findings := verdict.Findings(h)
 		if findings[1].Cause != cause {
 			t.Fatalf("the finding is %+v, want %s", findings[1], cause)
 		}

@@ -32,7 +32,7 @@ func (d *defect) notes(s *report.Story) (notes []string) {
 
 func (d *defect) whyNoLine() string {
 	switch suspects := d.blame.Suspects; {
-	case d.history.ErasedAtStart(d.finding):
+	case d.history.State.ErasedAtStart(d.finding):
 		return "the cause is in the code that starts the program"
 	case d.struckAtFetch():
 		return "the cause is the way in which the worker fetches its jobs, and mqlab finds no line for a fetch"

@@ -12,7 +12,7 @@ import (
 func (d *defect) raceRows() (rows []report.Row) {
 	race, line := d.blame.Race, d.history.Profile.Many
 	if !race.InBatch {
-		line = d.history.Run(d.index).Line()
+		line = d.history.Experiment(d.index).Run(&d.history.Profile).Line()
 	}
 	byPosition := map[int]report.Row{}
 	var positions []int

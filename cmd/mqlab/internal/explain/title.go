@@ -17,7 +17,7 @@ func (d *defect) title() string {
 	switch race := d.blame.Race; {
 	case d.blame.Sides == evidence.SidesReferences:
 		return "without any fault, a message leaves its work in one run and nothing in another"
-	case d.history.ErasedAtStart(d.finding):
+	case d.history.State.ErasedAtStart(d.finding):
 		return "each start of the program erases its earlier work"
 	case d.finding.Cause == "never-committed":
 		return "without any fault, a part of the work is never committed"

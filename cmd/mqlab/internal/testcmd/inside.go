@@ -13,7 +13,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
@@ -117,7 +116,7 @@ func (j *insideJob) broker(ctx context.Context, product string) (brokers.Control
 func (j *insideJob) equip(ctx context.Context, t *explore.Test) (err error) {
 	p, _ := products.Of(t.Lab.Scenario.Product) // the greeting has shown that the host is the same build
 	product := p.Driver.Name()
-	t.Driver, t.Judge, t.State, t.Hide = p.Driver, assert.Findings, j.opener.State, filterOf(t.Lab, j.Settings...).Masked
+	t.Driver, t.State, t.Hide = p.Driver, j.opener.State, filterOf(t.Lab, j.Settings...).Masked
 	t.NewProtocol = func() wire.Protocol { return *products.ProtocolOf(product) }
 	t.Protocol = t.NewProtocol()
 	j.localize(t.Lab.Scenario.Test)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
@@ -73,7 +73,7 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 		a.Note("  mqlab refused the program's connections to port %d, which belongs to another broker", clues.Denied[0])
 	}
 	for _, port := range t.History.Course.Foreign {
-		a.Note("  %s", assert.RefusedPort(port))
+		a.Note("  %s", verdict.RefusedPort(port))
 	}
 	if d := products.At(clues.Sought); d != nil && t.Lab.Product == brokers.NoProduct {
 		a.Note("  the program looks for a broker, and the test has none: add --broker %s=auto", d.Name())

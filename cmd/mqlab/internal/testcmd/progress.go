@@ -6,27 +6,27 @@ import (
 	"sync"
 	"time"
 
-	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/explore"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 )
 
 // status describes what a test is doing. A report without a count gets that of the latest report with one.
-type status struct{ counted explore.Progress }
+type status struct{ counted progress.Progress }
 
 // next returns the line for a report. It returns false if the report says nothing about the current activity.
-func (s *status) next(p explore.Progress) (line string, changed bool) {
+func (s *status) next(p progress.Progress) (line string, changed bool) {
 	switch {
-	case p.Phase == explore.Sandboxed, p.Phase == explore.Warning:
+	case p.Phase == progress.Sandboxed, p.Phase == progress.Warning:
 		return "", false
-	case p.Planned > 0 && p.Phase == explore.Waiting:
+	case p.Planned > 0 && p.Phase == progress.Waiting:
 		s.counted.Number, s.counted.Planned, s.counted.Left = p.Number, p.Planned, p.Left
 	case p.Planned > 0:
 		s.counted = p
 		return statusOf(p), true
 	}
 	// A wait may take minutes if it has no count, or if it is for the last faults. It would outlast its estimate.
-	if othersFollow := p.Number < p.Planned; p.Phase == explore.Waiting && !othersFollow {
+	if othersFollow := p.Number < p.Planned; p.Phase == progress.Waiting && !othersFollow {
 		s.counted.Left = 0
 	}
 	if line = statusOf(p); line == "" || s.counted.Planned == 0 {
@@ -35,9 +35,9 @@ func (s *status) next(p explore.Progress) (line string, changed bool) {
 	return countOf(s.counted) + ": " + line, true
 }
 
-func countOf(p explore.Progress) string {
+func countOf(p progress.Progress) string {
 	switch {
-	case p.Phase == explore.Baseline:
+	case p.Phase == progress.Baseline:
 		return fmt.Sprintf("baseline run %d/%d", p.Number, p.Planned)
 	case p.Left == 0:
 		return fmt.Sprintf("fault %d/%d", p.Number, p.Planned)
@@ -45,7 +45,7 @@ func countOf(p explore.Progress) string {
 	return fmt.Sprintf("fault %d/%d, about %s left", p.Number, p.Planned, roundLeft(p))
 }
 
-func roundLeft(p explore.Progress) time.Duration { return max(time.Second, p.Left.Round(time.Second)) }
+func roundLeft(p progress.Progress) time.Duration { return max(time.Second, p.Left.Round(time.Second)) }
 
 // progressLine shows what a test is doing on the last line of a terminal, and prints its notes.
 type progressLine struct {
@@ -54,7 +54,7 @@ type progressLine struct {
 	status status
 }
 
-func (l *progressLine) add(p explore.Progress) {
+func (l *progressLine) add(p progress.Progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if line, changed := l.status.next(p); changed {
@@ -63,44 +63,30 @@ func (l *progressLine) add(p explore.Progress) {
 	l.noteProgress(p)
 }
 
-func statusOf(p explore.Progress) string {
+func statusOf(p progress.Progress) string {
 	switch p.Phase {
-	case explore.AwaitingGroup:
-		return "waiting for other consumers to leave the group"
-	case explore.Waiting:
+	case progress.Waiting:
 		return "waiting for " + p.Name
-	case explore.Baseline:
-		if p.Planned == 0 {
-			return "baseline run"
-		}
+	case progress.Baseline:
 		return countOf(p) + ": " + p.Name
-	case explore.Injecting:
+	case progress.Injecting:
 		return countOf(p) + ": " + cmp.Or(p.Description, p.Name)
-	case explore.LastLook:
-		return "final check"
-	case explore.Sweeping:
-		return fmt.Sprintf("final check, about %s left: a background worker may take up unfinished work", roundLeft(p))
-	case explore.Locating:
+	case progress.Locating:
 		return "finding the source lines"
-	case explore.Repeating, explore.Suspected:
+	case progress.Suspected:
 		return "repeating: " + cmp.Or(p.Description, p.Name)
 	}
 	return ""
 }
 
 // noteProgress prints the progress that is worth a line of its own.
-func (a *Tester) noteProgress(p explore.Progress) {
+func (a *Tester) noteProgress(p progress.Progress) {
 	switch {
-	case p.Phase == explore.AwaitingTurn:
-		a.Note("waiting for another test of %s to end", p.Name)
-	case p.Phase == explore.Sandboxed:
+	case p.Phase == progress.Sandboxed:
 		a.noteSandbox(p.Name)
-	case p.Phase == explore.Warning:
+	case p.Phase == progress.Warning:
 		a.Note("warning: %s", p.Name)
-	case p.Phase == explore.UsersQueue:
-		a.Note("warning: the jobs come from %s, which mqlab has not started. The worker takes all jobs there, "+
-			"and the test waits in real time. --server is safer and faster", p.Name)
-	case p.Phase == explore.Suspected:
+	case p.Phase == progress.Suspected:
 		a.Note("  %s: unconfirmed: %s", p.Finding.Described(), p.Finding.Brief())
 	case p.Finding.Fails():
 		a.Note("  %s: %s", p.Finding.Described(), outcomeOf(p))
@@ -112,29 +98,29 @@ type progressLog struct {
 	*Tester
 	mu     sync.Mutex
 	status status
-	latest explore.Progress // the beginning of a fault
+	latest progress.Progress // the beginning of a fault
 	ended  int
 }
 
-func (l *progressLog) add(p explore.Progress) {
+func (l *progressLog) add(p progress.Progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if line, changed := l.status.next(p); changed && p.Phase != explore.Injected {
+	if line, changed := l.status.next(p); changed && p.Phase != progress.Injected {
 		l.Doing(line)
 	}
 	switch p.Phase {
-	case explore.Injecting:
+	case progress.Injecting:
 		l.latest = p
-	case explore.Injected:
+	case progress.Injected:
 		l.ended++
 		fault := l.latest
-		fault.Phase, fault.Description, fault.Number, fault.Planned = explore.Injecting, p.Finding.Described(), l.ended, max(l.ended, fault.Planned)
+		fault.Phase, fault.Description, fault.Number, fault.Planned = progress.Injecting, p.Finding.Described(), l.ended, max(l.ended, fault.Planned)
 		l.Note("%s: %s", statusOf(fault), outcomeOf(p))
-	case explore.Baseline:
+	case progress.Baseline:
 		if p.Number <= 1 {
 			l.Note("baseline run")
 		}
-	case explore.LastLook, explore.Repeating, explore.Locating:
+	case progress.Locating:
 		l.Note("%s", statusOf(p))
 	default:
 		l.noteProgress(p)
@@ -142,27 +128,17 @@ func (l *progressLog) add(p explore.Progress) {
 }
 
 // outcomeOf describes the finding of a fault that has just ended.
-func outcomeOf(p explore.Progress) string {
-	switch {
-	case p.Finding.Fails() && p.Final:
-		return p.Finding.Brief()
-	case p.Finding.Defective() && p.Final:
-		return "safe only if " + p.Finding.Condition
-	case p.Finding.Outcome == evidence.Once:
+func outcomeOf(p progress.Progress) string {
+	switch f := &p.Finding; {
+	case f.Fails():
+		return f.Brief()
+	case f.Defective():
+		return "safe only if " + f.Condition
+	case f.Outcome == evidence.Once:
 		return "ok"
-	}
-	return soFar(&p.Finding)
-}
-
-// soFar describes a provisional finding.
-func soFar(f *evidence.Finding) string {
-	switch lost := f.With(evidence.Lost); {
-	case f.Outcome == "":
-		return "tried"
-	case f.Outcome == evidence.Lost && lost != nil:
-		return lost[0] + " is not done yet"
-	case f.Cause == assert.CauseEventRepeated:
+	case f.Cause == verdict.CauseEventRepeated:
 		return "an event was repeated"
+	default:
+		return string(f.Outcome)
 	}
-	return string(f.Outcome)
 }

@@ -6,16 +6,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/explore"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 )
 
 func TestProgressTellsARepeatedEventFromADuplicate(t *testing.T) {
 	t.Parallel()
-	for cause, want := range map[string]string{assert.CauseEventRepeated: "an event was repeated", "redone": "duplicated"} {
-		if got := soFar(&evidence.Finding{Outcome: evidence.Duplicated, Cause: cause}); got != want {
+	for cause, want := range map[string]string{verdict.CauseEventRepeated: "an event was repeated", "bookkeeping": "duplicated"} {
+		if got := outcomeOf(progress.Progress{Finding: evidence.Finding{Outcome: evidence.Duplicated, Cause: cause, Warning: true}}); got != want {
 			t.Errorf("%s: the progress is %q, want %q", cause, got, want)
 		}
 	}
@@ -25,17 +25,17 @@ func TestAWaitHasTheLatestCount(t *testing.T) {
 	t.Parallel()
 	var s status
 	for _, step := range []struct {
-		explore.Progress
+		progress.Progress
 		want string
 	}{
-		{explore.Progress{Phase: explore.Baseline, Name: "the first start", Number: 1, Planned: 3}, "baseline run 1/3: the first start"},
-		{explore.Progress{Phase: explore.Waiting, Name: "late work"}, "baseline run 1/3: waiting for late work"},
-		{explore.Progress{Phase: explore.Injecting, Name: "on delivery", Number: 2, Planned: 31}, "fault 2/31: on delivery"},
-		{explore.Progress{Phase: explore.Suspected, Name: "on delivery"}, "fault 2/31: repeating: on delivery"},
-		{explore.Progress{Phase: explore.Waiting, Name: "it", Number: 3, Planned: 30, Left: time.Minute}, "fault 3/30, about 1m0s left: waiting for it"},
-		{explore.Progress{Phase: explore.Waiting, Name: "late work"}, "fault 3/30: waiting for late work"},
-		{explore.Progress{Phase: explore.Waiting, Name: "it", Number: 30, Planned: 30, Left: time.Second}, "fault 30/30: waiting for it"},
-		{explore.Progress{}, ""},
+		{progress.Progress{Phase: progress.Baseline, Name: "the first start", Number: 1, Planned: 3}, "baseline run 1/3: the first start"},
+		{progress.Progress{Phase: progress.Waiting, Name: "late work"}, "baseline run 1/3: waiting for late work"},
+		{progress.Progress{Phase: progress.Injecting, Name: "on delivery", Number: 2, Planned: 31}, "fault 2/31: on delivery"},
+		{progress.Progress{Phase: progress.Suspected, Name: "on delivery"}, "fault 2/31: repeating: on delivery"},
+		{progress.Progress{Phase: progress.Waiting, Name: "it", Number: 3, Planned: 30, Left: time.Minute}, "fault 3/30, about 1m0s left: waiting for it"},
+		{progress.Progress{Phase: progress.Waiting, Name: "late work"}, "fault 3/30: waiting for late work"},
+		{progress.Progress{Phase: progress.Waiting, Name: "it", Number: 30, Planned: 30, Left: time.Second}, "fault 30/30: waiting for it"},
+		{progress.Progress{}, ""},
 	} {
 		if got, _ := s.next(step.Progress); got != step.want {
 			t.Errorf("the status is %q, want %q", got, step.want)
@@ -47,12 +47,12 @@ func TestLogHasOneLineForEachFault(t *testing.T) {
 	t.Parallel()
 	var text strings.Builder
 	log := &progressLog{Tester: &Tester{Console: console.New(io.Discard, &text)}}
-	for _, p := range []explore.Progress{
-		{Phase: explore.Injecting, Name: "on delivery", Number: 1, Planned: 31},
-		{Phase: explore.Injecting, Name: "before the ack", Number: 2, Planned: 31, Left: time.Minute},
-		{Phase: explore.Waiting, Name: "the program to subscribe"},
-		{Phase: explore.Injected, Finding: evidence.Finding{Fault: "before the ack", Outcome: evidence.Duplicated}},
-		{Phase: explore.Injected, Finding: evidence.Finding{Fault: "on delivery", Outcome: evidence.Once}},
+	for _, p := range []progress.Progress{
+		{Phase: progress.Injecting, Name: "on delivery", Number: 1, Planned: 31},
+		{Phase: progress.Injecting, Name: "before the ack", Number: 2, Planned: 31, Left: time.Minute},
+		{Phase: progress.Waiting, Name: "the program to subscribe"},
+		{Phase: progress.Injected, Finding: evidence.Finding{Fault: "before the ack", Outcome: evidence.Duplicated}},
+		{Phase: progress.Injected, Finding: evidence.Finding{Fault: "on delivery", Outcome: evidence.Once}},
 	} {
 		log.add(p)
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run"
 )
@@ -84,11 +83,11 @@ func (a *Archive) reference(s run.Script) (run.Recording, error) {
 }
 
 // JudgeAgain returns a copy of the test's history, in which everything that the judge has found is found anew.
-func (a *Archive) JudgeAgain(saved *history.History, findings func(*history.History) []evidence.Finding) (*history.History, error) {
+func (a *Archive) JudgeAgain(saved *history.History) (*history.History, error) {
 	if a.Batch.End() == nil {
 		return nil, errors.New("the test has ended before its first comparison")
 	}
-	j := &Judge{Rules: a.Rules, Hide: a.Filter(nil), Findings: findings}
+	j := &Judge{Rules: a.Rules, Hide: a.Filter(nil)}
 	if _, err := j.Learn(a.Batch, a.reference); err != nil {
 		return nil, err
 	}
@@ -110,10 +109,10 @@ func (a *Archive) JudgeAgain(saved *history.History, findings func(*history.Hist
 func (a *Archive) judge(j *Judge, index int, saved history.Trial) (Finding, error) {
 	got, recorded := a.Faults[index]
 	if !recorded {
-		return Finding{Trial: saved}, nil
+		return untried(saved), nil
 	}
 	f, err := j.Judge(got, a.reference)
-	if err == nil && saved.Experiment.Sporadic {
+	if err == nil && saved.Comparison.Sporadic {
 		f = j.Sporadic(f)
 	}
 	return f, err

@@ -18,13 +18,12 @@ const mostDifferences, mostFurther = 4, 30
 func (e *experiment) finding(c comparison) Finding {
 	h, end := e.got.History, e.got.End()
 	index := len(h.Trials) - 1
-	f := Finding{Trial: h.Trials[index], Gaps: c.gaps, Output: e.got.Output[index]}
+	f := Finding{Experiment: history.Experiment{Trial: h.Trials[index]}, Gaps: c.gaps, Output: e.got.Output[index]}
 	if end != nil {
 		f.Gaps, f.Random = WithGaps(end.Gaps, c.gaps), e.usual.RandomValues(&end.Changes)
 	}
 	t := &f.Trial
-	t.Span.LooksBefore, t.Span.LooksAfter, t.Breach = 0, 0, cmp.Or(t.Breach, h.Trials[0].Breach)
-	t.Experiment = &history.Experiment{Shown: shown(h), Order: h.Order}
+	t.Breach, t.Comparison = cmp.Or(t.Breach, h.Trials[0].Breach), new(history.Comparison)
 	if !c.noSteps {
 		t.Blank = e.madeUp()
 	}
@@ -35,17 +34,17 @@ func (e *experiment) finding(c comparison) Finding {
 		if m.Trial == index {
 			f.Messages = append(f.Messages, m)
 		} else {
-			t.Experiment.Earlier = append(t.Experiment.Earlier, m)
+			t.Comparison.Earlier = append(t.Comparison.Earlier, m)
 		}
 	}
-	t.Experiment.Further = f.further(differences)
+	t.Comparison.Further = f.further(differences)
 	return f
 }
 
 // further returns a harmful difference for each place that neither a message nor the trial has kept.
 func (f *Finding) further(differences []compare.Difference) (further []history.Difference) {
 	kept := slices.Clone(f.Trial.Totals)
-	for _, m := range slices.Concat(f.Messages, f.Trial.Experiment.Earlier) {
+	for _, m := range slices.Concat(f.Messages, f.Trial.Comparison.Earlier) {
 		kept = append(kept, m.Differences...)
 	}
 	for _, d := range differences {
@@ -107,7 +106,7 @@ func (f *Finding) share(differences []compare.Difference, suspect string) map[st
 		}
 		switch {
 		case d.Weight == compare.Bookkeeping:
-			t.Experiment.Bookkeeping = withDifference(t.Experiment.Bookkeeping, d)
+			t.Comparison.Bookkeeping = withDifference(t.Comparison.Bookkeeping, d)
 		case d.Weight == compare.Doubtful:
 			why := fmt.Sprintf("after the fault %q, %s", t.Fault.Name, d.Text)
 			if d.MayCompensate && d.Got != "" {

@@ -17,6 +17,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
@@ -62,8 +63,6 @@ type Filter interface {
 type Judge struct {
 	Rules
 	Hide Filter
-	// Findings names the outcome and the cause of each trial; see assert.Findings.
-	Findings func(*history.History) []evidence.Finding
 
 	usual       compare.Usual
 	counters    []compare.Counter // that supply IDs
@@ -72,16 +71,16 @@ type Judge struct {
 	hasLateWork bool             // some work of a message comes only after the program has rested
 	history     *history.History // has all that the trials share
 	baseline    Finding
+	verdict     verdict.Test // names the outcome and the cause
 }
 
 // Finding is a judged experiment.
 type Finding struct {
-	Result   evidence.Finding
-	Trial    history.Trial
-	Messages []history.Message       // have their differences
-	Output   map[string]*launch.Tail // of the trial, by step
-	Gaps     []history.Gap           // the places that could not be compared
-	Random   []compare.RandomValue
+	history.Experiment
+	Result evidence.Finding
+	Output map[string]*launch.Tail // of the trial, by step
+	Gaps   []history.Gap           // the places that could not be compared
+	Random []compare.RandomValue
 }
 
 // isHarmless reports whether the fault has been judged, and has shown at most a warning.
@@ -91,7 +90,11 @@ func (f Finding) isHarmless() bool {
 
 // NotTried returns the finding of a fault without a recording.
 func NotTried(f plan.Fault, why string) Finding {
-	return Finding{Trial: history.Trial{Fault: f.Injection, Kind: f.Halt.Kind().ID, Point: f.Point, NotTried: why}}
+	return untried(history.Trial{Fault: f.Injection, Kind: f.Halt.Kind().ID, Point: f.Point, NotTried: why})
+}
+
+func untried(t history.Trial) Finding {
+	return Finding{Experiment: history.Experiment{Trial: t}}
 }
 
 // Judge compares an experiment with its references.
@@ -118,8 +121,8 @@ func (j *Judge) Differs(got run.Recording, reference Reference) (bool, error) {
 
 // Sporadic returns a failure that has not come again when its fault was repeated.
 func (j *Judge) Sporadic(f Finding) Finding {
-	f.Trial.Experiment = new(*f.Trial.Experiment)
-	f.Trial.Experiment.Sporadic = true
+	f.Trial.Comparison = new(*f.Trial.Comparison)
+	f.Trial.Comparison.Sporadic = true
 	return j.named(f)
 }
 
@@ -137,16 +140,14 @@ func (j *Judge) compare(got run.Recording, reference Reference) (Finding, error)
 
 // named fills in the result of a fault.
 func (j *Judge) named(f Finding) Finding {
-	h := j.History(f)
-	h.Course.Stage = history.Complete // the experiment has had its own last look
-	f.Result = j.Findings(h)[1]
+	f.Result = j.verdict.Finding(&f.Experiment)
 	return f
 }
 
 // History returns the history of the baseline run and some faults.
 func (j *Judge) History(faults ...Finding) *history.History {
 	h := *j.history
-	h.Trials, h.Messages, h.Looks, h.Order = nil, nil, nil, nil
+	h.Trials, h.Messages = nil, nil
 	for i, f := range append([]Finding{j.baseline}, faults...) {
 		h.Trials = append(h.Trials, f.Trial)
 		for _, m := range f.Messages {

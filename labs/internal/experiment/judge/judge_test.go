@@ -13,7 +13,7 @@ import (
 
 func TestOnlyAFailedRequestMayLeaveNothing(t *testing.T) {
 	t.Parallel()
-	h := &history.History{Messages: []history.Message{
+	h := &history.History{Trials: make([]history.Trial, 1), Messages: []history.Message{
 		{Number: "1"}, {Number: "2", Optional: true}, {Number: "3", Place: history.Place{Name: "dead"}}, {Number: "4", Ending: history.Rejected},
 	}}
 	got := run.Recording{History: h, Looks: make([]run.Look, 1)}
@@ -63,7 +63,7 @@ func TestAnExtraRowWithoutANumberJoinsTheMessageThatWasDoneAgain(t *testing.T) {
 
 func TestALogWithTheOnlyWorkIsNamed(t *testing.T) {
 	t.Parallel()
-	h := &history.History{Messages: []history.Message{{}}}
+	h := &history.History{Trials: make([]history.Trial, 1), Messages: []history.Message{{}}}
 	h.Profile.One = moment.Line{
 		{Verb: "write", Target: "debug.log", Log: true},
 		{Verb: "write", Target: "orders.log", Log: true, About: []string{"1"}},

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/compare"
@@ -37,6 +38,7 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 		Compared: work, Masks: j.usual.Masks(), Gaps: WithGaps(end.Gaps, j.usual.Gaps), Exempt: union(end.Queues, nil), Supply: j.Supply,
 	}
 	state := &j.history.State
+	j.verdict = verdict.For(j.history)
 	if err := j.requireNewSample(reference); err != nil {
 		return "", err
 	}
@@ -64,7 +66,9 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 // Baseline returns the finding of the baseline run.
 func (j *Judge) Baseline() Finding { return j.baseline }
 
-func (j *Judge) outcomeOfBaseline() evidence.Outcome { return j.Findings(j.History())[0].Outcome }
+func (j *Judge) outcomeOfBaseline() evidence.Outcome {
+	return j.verdict.Baseline(&j.baseline.Experiment)
+}
 
 func (j *Judge) hasLostWithoutFault() bool {
 	return j.baseline.Messages != nil && j.outcomeOfBaseline() == evidence.Lost

@@ -99,14 +99,8 @@ func (e *experiment) findHalfway() error {
 	return nil
 }
 
-// shown returns what each of the user's probes shows at the end of a run. The first probe is the comparison itself.
-func shown(h *history.History) []history.Counts {
-	all := make([]history.Counts, len(h.Setup.Probes))
-	for probe := 1; probe < len(all); probe++ {
-		all[probe] = h.CountsAfter(len(h.Looks), probe)
-	}
-	return all
-}
+// shown returns what each probe shows at the end of a run.
+func shown(h *history.History) []history.Counts { return h.Trials[len(h.Trials)-1].Shown }
 
 func sameInProbes(a, b *history.History, number string) bool {
 	inA, inB := shown(a), shown(b)

@@ -17,7 +17,7 @@ import (
 // empty reference.
 func requireWork(h *history.History) error {
 	stored := slices.ContainsFunc(h.State.Compared, func(place string) bool { return !strings.HasPrefix(place, history.EventsTo) })
-	if stored || len(h.Setup.Probes) > 1 {
+	if stored || len(h.Setup.Probes) > 0 {
 		return nil
 	}
 	if gaps := h.State.Gaps; len(gaps) > 0 {
@@ -56,7 +56,7 @@ func (j *Judge) dropped(runs *faultless) Finding {
 		return Finding{}
 	}
 	f := j.experimentOf(runs.watched, nil).finding(c)
-	f.Trial.Experiment.Erratic = true
+	f.Trial.Comparison.Erratic = true
 	return f
 }
 

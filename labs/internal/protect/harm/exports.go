@@ -25,7 +25,6 @@ type exports struct {
 	filled  map[string]bool // the tables to which the program adds rows, as it does to an outbox
 	// Where the rows are unknown, the only evidence is the order of a poll, a message and a change.
 	polled map[address]*poll // by table
-	fresh  string            // the destination of a message since the latest commit to SQLite
 }
 
 // poll describes the requests for a table that the program has made while it had no message.
@@ -54,7 +53,6 @@ func (x *exports) add(e export) {
 	if !e.isMessage {
 		return
 	}
-	x.fresh = e.to
 	for _, p := range x.polled {
 		p.to = e.to
 	}

@@ -1,13 +1,15 @@
 package harm
 
 import (
-	"fmt"
+	"context"
 	"io"
 	"os"
 	"slices"
 
+	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/lazy"
-	"github.com/mqlab/mqlab/labs/internal/protect/older"
+	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
 // isOld reports whether a file has content from before the test. A seed may have changed it since, so its birth counts.
@@ -24,69 +26,49 @@ func (g *Guard) isOld(path string) bool {
 // disposableFile matches the kernel's files and the caches of runtimes.
 var disposableFile = lazy.Regexp(`^/(dev|proc|sys)/|(^|/)(__pycache__|hsperfdata_[^/]*)/`)
 
-// checkRename checks both names. A spool marks a file as done by moving it, and a backup makes room for a new version.
-func (g *Guard) checkRename(c Change) (early string, err error) {
-	source := c
-	source.Target = c.From
-	if early, err = g.checkFile(source); early != "" || err != nil {
-		return early, err
+// learnFile takes a change that is no request. A spool marks a file as done by moving it, so a rename has two names.
+func (g *Guard) learnFile(ctx context.Context, c Change) {
+	switch {
+	case c.Verb == moment.Publish:
+	case c.Provisional || c.Commits():
+		g.learnSQLite(ctx, c.Database())
+	case slices.Contains([]string{"remove", "truncate", "rename"}, c.Verb):
+		g.learnContent(c.From, c.Log)
+		g.learnContent(c.Target, c.Log)
 	}
-	return g.checkFile(c)
 }
 
-func (g *Guard) checkFile(c Change) (early string, _ error) {
-	if !g.isOld(c.Target) || g.Ours(c.Target) || disposableFile().MatchString(c.Target) {
-		return "", nil
+// learnContent prepares for the end of a file's content.
+func (g *Guard) learnContent(path string, isLog bool) {
+	if !g.isOld(path) || g.Ours(path) || disposableFile().MatchString(path) {
+		return
 	}
-	name := c.Verb + " " + c.Target
-	if c.Verb == "write" && !c.Log {
-		if c.Phase == Ahead && !c.InHand && c.Numbers == nil && !g.habits.shapes[address{name: name}] {
-			return name, nil
-		}
-		g.habits.shapes[address{name: name}] = true
-		return "", g.keepCopy(c)
+	if !isLog {
+		g.Older.AddFile(path, beginningOf(path))
 	}
-	if !slices.Contains([]string{"remove", "truncate", "rename"}, c.Verb) {
-		return "", nil
-	}
-	usualWork := c.First && c.Verb != "remove"
-	if c.Phase == Ahead && !usualWork && !g.Disposable {
-		return name, nil
-	}
-	return "", g.replaceFile(c)
+	g.files[path] = false
 }
 
-// replaceFile prepares for the end of an older file's content.
-func (g *Guard) replaceFile(c Change) error {
-	if !c.Log {
-		file := g.Older.AddFile(c.Target, beginningOf(c.Target))
-		g.exports.matchAgain()
-		if err := g.exports.check(edit{name: c.Verb + " " + c.Target}, []*older.Table{file}, c.InHand); err != nil && !g.Disposable {
-			return err
-		}
-		if err := g.keepCopy(c); err != nil {
-			return err
-		}
+// LearnFiles learns the rows of those files that are older SQLite databases.
+func (g *Guard) LearnFiles(ctx context.Context, paths []string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, path := range paths {
+		g.learnSQLite(ctx, path)
 	}
-	g.files[c.Target] = false
-	return nil
 }
 
-func (g *Guard) keepCopy(c Change) error {
-	if g.Disposable {
-		return nil
+func (g *Guard) learnSQLite(ctx context.Context, path string) {
+	if g.examined[path] {
+		return
 	}
-	replaces := c.Verb != "write" // most writes only append
-	path, err := g.copies.keep(c.Target, replaces)
-	if err != nil {
-		return fmt.Errorf("keep a copy of %s before the program changes it: %w; if the file exists only for tests, add --disposable", c.Target, err)
+	g.examined[path] = true
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || !g.isOld(path) || !store.IsSQLite(path) {
+		return
 	}
-	const mostWarnings = 3 // the copies share a folder
-	if replaces && path != "" && len(g.copies.announced) < mostWarnings && g.Warn != nil {
-		g.copies.announced = append(g.copies.announced, path)
-		g.Warn(fmt.Sprintf("the program is about to change %s, which is older than the test. mqlab keeps a copy in %s", c.Target, path))
+	if listed, err := g.Older.Open(ctx, labs.Probe{Kind: labs.ProbeSQLite, Target: path}); err == nil {
+		g.Older.Read(ctx, listed, nil)
 	}
-	return nil
 }
 
 // beginningOf returns "" for anything but a readable file.

@@ -1,10 +1,11 @@
-// Package harm finds the changes by which a program under test could damage data that is older than the test.
-// That can happen in three ways:
+// Package harm finds the changes by which a program under test could damage older data on a server of --reach.
+// That can happen in two ways:
 //
 //   - Its clock runs ahead, so it deletes sessions or bills customers that are not due for days. A doubtful change
 //     counts as harmful, because a false alarm only makes the test wait in real time.
 //   - It hands older work to a broker, a mock or a server that ends with the test, and marks that work as done.
-//   - It rewrites a file, and a crash leaves that file empty. The guard keeps a copy.
+//
+// The guard also learns the older texts that the program touches in the sandbox, so that no report shows them.
 //
 // # Blind spots
 //
@@ -48,26 +49,11 @@ type Change struct {
 	// First is set while the program handles the test's first message. The clock may have skipped to a worker's
 	// first poll, and whatever the worker overwrites now is its usual work.
 	First bool
-
-	private bool // it stays in a sandbox
-	copied  bool // its target there may have a copy of the user's data
 }
 
 // Sandbox is a private world; see sandbox.Sandbox.
 type Sandbox interface {
 	Holds(server string) (inside, copied bool)
-}
-
-// In returns the change as it happens in a sandbox, which may be nil. Only a request to a server outside can do harm.
-func (c Change) In(s Sandbox) Change {
-	switch {
-	case s == nil, c.Verb == moment.Publish:
-	case c.Verb == moment.Send:
-		c.private, c.copied = s.Holds(c.Target)
-	default:
-		c.private, c.copied = true, true
-	}
-	return c
 }
 
 // Config describes a test.
@@ -80,8 +66,7 @@ type Config struct {
 	Locate func(ctx context.Context, server string, op operation.Operation) (labs.Probe, bool)
 	// Disposable lets every change through. The guard still learns which texts a report must not show.
 	Disposable bool
-	State      string                // the state folder, which gets the copies of files; empty in a container
-	Warn       func(sentence string) // may be nil
+	Sandbox    Sandbox
 }
 
 // Guard watches the changes to the user's stores. Its methods are safe for concurrent use.
@@ -91,30 +76,20 @@ type Guard struct {
 
 	mu          sync.Mutex
 	databases   map[address]*older.Database // nil for one that cannot be read
-	sqlite      map[string]*sqlite          // by path
 	files       map[string]bool             // whether each has content from before the test
-	examined    map[string]bool             // the files that LearnFiles has seen
+	examined    map[string]bool             // the files that may be SQLite databases
 	unread      bool                        // the program uses a database that mqlab cannot read
 	uncommitted map[address][]edit          // by connection
 	habits      habits
 	exports     exports
-	copies      copies
-	learner     *Guard // sees the changes to the copies in a sandbox
 }
 
 // New returns the guard of a test.
 func New(c Config) *Guard {
-	g := withCatalog(c, older.New(c.Ours, c.Message))
-	c.Disposable, c.Warn = true, func(string) {}
-	g.learner = withCatalog(c, g.Older)
-	return g
-}
-
-func withCatalog(c Config, catalog *older.Catalog) *Guard {
+	catalog := older.New(c.Ours, c.Message)
 	return &Guard{
-		Config: c, Older: catalog,
-		databases: map[address]*older.Database{}, sqlite: map[string]*sqlite{}, files: map[string]bool{}, examined: map[string]bool{},
-		uncommitted: map[address][]edit{}, habits: newHabits(), exports: newExports(catalog), copies: copies{state: c.State, of: map[string]string{}},
+		Config: c, Older: catalog, databases: map[address]*older.Database{}, files: map[string]bool{}, examined: map[string]bool{},
+		uncommitted: map[address][]edit{}, habits: newHabits(), exports: newExports(catalog),
 	}
 }
 
@@ -126,31 +101,21 @@ func (g *Guard) Check(ctx context.Context, c Change) (early string, err error) {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if c.copied { // a report must not show the copied rows either
-		seen := c
-		seen.Temporary, seen.private = false, false
-		_, _ = g.learner.check(ctx, seen) // lets every change through
-	}
-	return g.check(ctx, c)
-}
-
-func (g *Guard) check(ctx context.Context, c Change) (early string, err error) {
-	switch {
-	case c.Temporary:
+	if c.Temporary {
 		g.noteExport(c)
-	case c.private:
-	case c.Verb == moment.Publish:
-		early = g.checkPublish(c)
-	case c.Verb == moment.Send:
-		early, err = g.checkServer(ctx, c)
-	case c.Provisional || c.Commits():
-		early, err = g.checkSQLite(ctx, c)
-	case c.From != "":
-		early, err = g.checkRename(c)
-	default:
-		early, err = g.checkFile(c)
 	}
-	if g.Disposable {
+	if c.Verb != moment.Send {
+		g.learnFile(ctx, c)
+		return "", nil
+	}
+	inside, copied := g.Sandbox.Holds(c.Target)
+	if copied {
+		g.learnServer(ctx, c)
+	}
+	if inside || c.Temporary {
+		return "", nil
+	}
+	if early, err = g.checkServer(ctx, c); g.Disposable {
 		return "", nil
 	}
 	return early, err

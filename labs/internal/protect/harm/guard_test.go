@@ -3,7 +3,6 @@ package harm
 import (
 	"cmp"
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -19,11 +18,16 @@ import (
 
 const number = "498765432"
 
+// reached is a sandbox outside which every server lies.
+type reached struct{}
+
+func (reached) Holds(string) (inside, copied bool) { return false, false }
+
 // newGuard returns a guard that can read the database of a probe, if there is one.
 func newGuard(t *testing.T, databases ...labs.Probe) *Guard {
 	t.Helper()
 	return New(Config{
-		Began: time.Now().Add(time.Second), State: t.TempDir(), Message: `{"id": "order-{n}", "sku": "mug"}`,
+		Began: time.Now().Add(time.Second), Sandbox: reached{}, Message: `{"id": "order-{n}", "sku": "mug"}`,
 		Ours: func(text string) bool { return strings.Contains(text, number) },
 		Locate: func(_ context.Context, server string, o op) (labs.Probe, bool) {
 			return cmp.Or(databases...), databases != nil && server == "db" && o.Database != "other"
@@ -187,33 +191,6 @@ func TestOnlyOldDataCounts(t *testing.T) {
 	}
 }
 
-func TestFiles(t *testing.T) {
-	g, dir := newGuard(t), t.TempDir()
-	check := func(verb, name string, phase Phase) string {
-		return early(t, g, Change{Moment: moment.Moment{Verb: verb, Target: filepath.Join(dir, name)}, Phase: phase})
-	}
-	stamp := func(name string, age time.Duration) {
-		path := filepath.Join(dir, name)
-		if os.WriteFile(path, nil, 0o600) != nil || os.Chtimes(path, time.Time{}, time.Now().Add(-age)) != nil {
-			t.Fatalf("cannot write %s", path)
-		}
-	}
-	for _, name := range []string{"export", "appended", "cursor", number} {
-		stamp(name, time.Hour)
-	}
-	check("create", "new", Working)
-	check("write", "appended", Working)
-	check("truncate", "cursor", Working)
-	for _, name := range []string{"appended", "cursor", "new"} {
-		stamp(name, 0)
-	}
-	for name, want := range map[string]bool{"export": true, "appended": true, "cursor": false, "new": false, number: false} {
-		if got := check("remove", name, Ahead); (got != "") != want {
-			t.Errorf("%s: harm %q, want %t", name, got, want)
-		}
-	}
-}
-
 func read(statement string) op {
 	o := sql(statement)
 	o.Effect = operation.Read
@@ -253,10 +230,6 @@ func TestTimersLeaveOlderRowsAlone(t *testing.T) {
 			t.Errorf("%+v: harm %q, want %t", c.op, got, c.want)
 		}
 	}
-	reminder := Change{Moment: moment.Moment{Verb: moment.Publish}, Data: []byte("remind ann-a"), Phase: Ahead}
-	if early(t, g, reminder) == "" {
-		t.Error("an early event reaches the user's broker")
-	}
 }
 
 func TestOlderWorkStays(t *testing.T) {
@@ -273,11 +246,8 @@ func TestOlderWorkStays(t *testing.T) {
 	poll, encrypted, commit := do(query), do(op{Protocol: operation.TLS}), do(op{Protocol: operation.PostgreSQL, Effect: operation.Commit})
 	handler := do(sql("UPDATE stock SET n = n - 1 WHERE sku = 'mug'"))
 	handler.InHand = true
-	again, spooled := query, filepath.Join(t.TempDir(), "event")
+	again := query
 	again.Text += " WHERE id = 1"
-	if err := os.WriteFile(spooled, []byte(`{"paid": "real-f"}`), 0o600); err != nil {
-		t.Fatal(err)
-	}
 	for name, c := range map[string]struct {
 		want, unreadable, disposable bool
 		steps                        []Change
@@ -290,7 +260,6 @@ func TestOlderWorkStays(t *testing.T) {
 		"without a login":     {want: stops, unreadable: true, steps: []Change{poll, publish("real-a"), do(remove("1"))}},
 		"a second look":       {want: stops, unreadable: true, steps: []Change{poll, publish("real-a"), do(again), do(remove("1"))}},
 		"moved first":         {want: stops, steps: []Change{poll, publish("real-a"), do(sql("DELETE FROM bills WHERE id = 'real-a'"))}},
-		"spool":               {want: stops, steps: []Change{publish("real-f"), {Moment: moment.Moment{Verb: "rename", From: spooled, Target: spooled + ".done"}}}},
 		"disposable":          {want: goesOn, disposable: true, steps: []Change{poll, publish("real-a"), do(remove("1"))}},
 		"the test's event":    {want: goesOn, steps: []Change{poll, publish(number), do(remove("3"))}},
 		"one without {n}":     {want: goesOn, steps: []Change{poll, publish(`{"paid": 1}`), do(remove("3"))}},
@@ -310,26 +279,21 @@ func TestOlderWorkStays(t *testing.T) {
 	}
 }
 
-func TestRewrittenFilesHaveCopies(t *testing.T) {
-	const before = "older\n"
-	for name, c := range map[string]struct{ verb, after string }{
-		"emptied": {"truncate", ""}, "replaced": {"rename", "new"}, "edited": {"write", "OLDER\n"}, "appended": {"write", before + "new"},
-	} {
-		g, path := newGuard(t), filepath.Join(t.TempDir(), name)
-		err := os.WriteFile(path, []byte(before), 0o600)
-		early(t, g, Change{Moment: moment.Moment{Verb: c.verb, Target: path}, Phase: Working})
-		if err = errors.Join(err, os.WriteFile(path, []byte(c.after), 0o600)); err != nil {
-			t.Fatal(err)
-		}
-		if kept, _ := os.ReadFile(g.Copies()[path]); (string(kept) == before) != (name != "appended") {
-			t.Errorf("the copy of %s has %q", name, kept)
-		}
-	}
-}
-
 func TestSeedDoesNotMakeAFileNew(t *testing.T) {
 	g, path := newGuard(t), shop(t).Target
 	if err := os.Chtimes(path, time.Time{}, g.Began.Add(time.Second)); err != nil || !g.isOld(path) {
 		t.Errorf("the file passes for new; error %v", err)
+	}
+}
+
+func TestOlderFilesAreLearnedBeforeTheirEnd(t *testing.T) {
+	g, path := newGuard(t), filepath.Join(t.TempDir(), "spool")
+	if err := os.WriteFile(path, []byte(`{"paid": "real-f"}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	early(t, g, Change{Moment: moment.Moment{Verb: "rename", From: path, Target: path + ".done"}})
+	early(t, g, Change{Moment: moment.Moment{Verb: "write", Target: shop(t).Target, Provisional: true}})
+	if got := g.Older.Hide("real-f and ann-a"); strings.Contains(got, "real-f") || strings.Contains(got, "ann-a") {
+		t.Errorf("a report would show %q", got)
 	}
 }

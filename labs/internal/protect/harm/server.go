@@ -23,6 +23,7 @@ func (g *Guard) checkServer(ctx context.Context, c Change) (early string, _ erro
 			continue
 		}
 		db := g.databaseOf(ctx, c.Target, op)
+		g.unread = g.unread || db == nil && !isCall(op) && op.Protocol != operation.Unknown
 		edits := g.editsOf(c, op)
 		for _, e := range edits {
 			if err := g.checkExports(c, e, db); err != nil {
@@ -38,6 +39,15 @@ func (g *Guard) checkServer(ctx context.Context, c Change) (early string, _ erro
 		}
 	}
 	return "", nil
+}
+
+// learnServer takes a request to a copy in the sandbox.
+func (g *Guard) learnServer(ctx context.Context, c Change) {
+	for _, op := range c.Operations {
+		if op.Effect != operation.Upkeep {
+			g.databaseOf(ctx, c.Target, op)
+		}
+	}
 }
 
 // addressesOthers reports whether a timer begins a mail to an older customer. The decoder reports a mail only at its end.
@@ -57,7 +67,6 @@ func (g *Guard) databaseOf(ctx context.Context, server string, op operation.Oper
 			db, _ = g.Older.Open(ctx, p) // all tables of an unreadable database count as old
 		}
 		g.databases[at] = db
-		g.unread = g.unread || db == nil && op.Protocol != operation.Unknown
 	}
 	if db != nil && g.Older.Read(ctx, db, namesIn(op)) {
 		g.exports.matchAgain()
@@ -176,13 +185,3 @@ func (g *Guard) withRemoval(f facts, keys []*older.Value, db *older.Database) fa
 
 // knowsRows reports whether every older row that the program may have read is known.
 func (g *Guard) knowsRows() bool { return g.Older.Complete() && !g.unread }
-
-// checkPublish takes a publish to the user's broker, where other services would act on it.
-func (g *Guard) checkPublish(c Change) (early string) {
-	nothingOlder := g.knowsRows() && !g.Older.Populated()
-	e := edit{name: "a publish to " + c.Target, shape: moment.Publish, selector: string(c.Data), adds: true}
-	if c.Numbers != nil || g.allows(c, e, nil) || nothingOlder {
-		return ""
-	}
-	return e.name
-}

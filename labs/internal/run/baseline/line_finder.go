@@ -16,11 +16,11 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/feed"
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
-	"github.com/mqlab/mqlab/labs/internal/run/progress"
 	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/sourcelines"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
@@ -51,7 +51,7 @@ type LineFinder struct {
 // WantsLines reports whether the report of a finished test would show source lines.
 func WantsLines(h *history.History, findings []evidence.Finding) bool {
 	switch s := &h.Setup; {
-	case !s.Lines, !h.Profile.Traced():
+	case !s.Lines:
 		return false
 	case s.Choice.Dry:
 		return findings[0].Outcome == evidence.Once

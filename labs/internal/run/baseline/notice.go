@@ -1,6 +1,6 @@
 package baseline
 
-import "github.com/mqlab/mqlab/labs/internal/run/progress"
+import "github.com/mqlab/mqlab/labs/explore/progress"
 
 // explainWaits adds the evidence so far to the report of a long wait, until stop is called. Only the timeout tells a
 // handler that drops the message from a slow one, and the user can often tell at once.

@@ -14,33 +14,24 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
+	"github.com/mqlab/mqlab/labs/internal/run/done"
 	"github.com/mqlab/mqlab/labs/internal/run/feed"
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
 	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
 	"github.com/mqlab/mqlab/labs/internal/run/output"
 	"github.com/mqlab/mqlab/labs/internal/run/probes"
-	"github.com/mqlab/mqlab/labs/internal/run/progress"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
-
-// Footprint is what the profiler needs of the program's stores.
-type Footprint interface {
-	// FollowFirst follows the very first message through the stores. send returns its number, or "" if it has failed.
-	FollowFirst(ctx context.Context, send func() (number string))
-	// WorksOn reports whether a server holds work that counts.
-	WorksOn(server string) bool
-}
 
 // Profiler measures the profile of the program.
 type Profiler struct {
 	Patience   time.Duration
-	Fence      clock.Fence
 	Hide       output.Filter
 	Profile    *history.Profile
 	Course     *history.Course
@@ -51,9 +42,8 @@ type Profiler struct {
 	Source     sources.Source
 	Supervisor *instance.Supervisor
 	Prober     *probes.Prober
-	Footprint  Footprint
-	// EndPeriod is called after each sample; see inject.World.
-	EndPeriod  func(ctx context.Context, t *ledger.Trial, last bool) error
+	Done       *done.Tracker
+	Invariants *probes.Invariants
 	Waiter     *wait.Waiter
 	Feeder     *feed.Feeder
 	Trial      *ledger.Trial // the baseline run
@@ -64,7 +54,6 @@ type Profiler struct {
 
 // Run starts the program, and measures its first messages.
 func (p *Profiler) Run(ctx context.Context) error {
-	p.Progress.Report(progress.Progress{Phase: progress.Baseline})
 	defer p.explainWaits()()
 	if err := p.Supervisor.FirstStart(ctx, p.Patience); err != nil {
 		return err
@@ -152,11 +141,7 @@ func (p *Profiler) meet(ctx context.Context, w timing.Window) (timing.Window, er
 	brief := w
 	brief.Missing = w.Complete
 	if p.Profile.Source.Jobs {
-		err := p.meetQueue(ctx, w)
-		if queue := p.Profile.Jobs.Server; queue != "" && !p.Fence.Serves(queue) {
-			p.Progress.Report(progress.Progress{Phase: progress.UsersQueue, Name: queue})
-		}
-		return brief, err // the first job has shown how long a job takes
+		return brief, p.meetQueue(ctx, w) // the first job has shown how long a job takes
 	}
 	line, err := p.open(ctx, brief) // the batch waits for late work
 	if i := slices.IndexFunc(line, moment.Moment.Works); i > 0 {
@@ -187,21 +172,16 @@ func (p *Profiler) meetQueue(ctx context.Context, w timing.Window) (err error) {
 
 func isIncidental(m moment.Moment) bool { return m.Chore || m.Upkeep }
 
-// open sends the first message alone, and follows it through the stores. A burst could damage the data, and that
-// damage would then pass for the usual work.
+// open sends the first message alone. A burst could damage the data, and that damage
+// would then pass for the usual work.
 func (p *Profiler) open(ctx context.Context, w timing.Window) (line moment.Line, err error) {
 	lag := p.Profile.Lag
-	p.Footprint.FollowFirst(ctx, func() string {
-		line, err = p.sample(ctx, 1, timing.Batch(p.Profile, w))
-		if !p.GoesOn(err) {
-			return ""
-		}
-		return read.Last(p.Trial).Number
-	})
-	p.Profile.Lag = lag // the looks have slowed this message down
+	line, err = p.sample(ctx, 1, timing.Batch(p.Profile, w))
+	p.Profile.Lag = lag // a cold start has slowed this message down
 	if !p.GoesOn(err) {
 		return line, err
 	}
+	p.Done.Look(ctx, true)
 	return line, cmp.Or(p.Refused(), requireEffect(line))
 }
 
@@ -223,7 +203,7 @@ func (p *Profiler) ObserveOne(ctx context.Context, w timing.Window) (err error) 
 	p.Profile.One, err = p.sample(ctx, 1, w)
 	if p.Profile.Source.Jobs {
 		jobs := &p.Profile.Jobs
-		jobs.Probed = p.Prober.Reads(jobs.Server, "") || p.Footprint.WorksOn(jobs.Server)
+		jobs.Probed = p.Prober.Reads(jobs.Server, "") || p.Done.WorksOn(jobs.Server)
 		p.Profile.Lag = plan.AfterTheWork(p.Profile)
 		p.Ledger.With(func(r *ledger.Records) { jobs.Fetch = slices.Clone(r.Queue.Fetch) })
 	}

@@ -56,7 +56,7 @@ func (p *Profiler) sample(ctx context.Context, count int, w timing.Window) (line
 		return line, err
 	}
 	p.Prober.CheckLogs(ctx, line)
-	return line, p.EndPeriod(ctx, p.Trial, false)
+	return line, p.Invariants.EndPeriod(ctx, p.Trial, false)
 }
 
 // trimEnd drops the moments at the end of a line that meet a condition.

@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/progress"
 )
 
 // Time is the clock of the program and of mqlab's servers; see tracer.Clock.
@@ -50,15 +50,14 @@ type Fence interface {
 // Clock is the time of a test. Its embedded clock tells the real time.
 type Clock struct {
 	timing.Clock
-	Time       Time   // nil: real time
-	Broker     Broker // may be nil
-	Fence      Fence  // may be nil, except for a job queue
-	Ledger     *ledger.Ledger
-	Profile    *history.Profile
-	Course     *history.Course
-	Progress   *progress.Reporter
-	Wait       time.Duration // the user's bound for a wait, or 0
-	HasServers bool          // mqlab runs servers on the program's clock
+	Time     Time   // nil: real time
+	Broker   Broker // may be nil
+	Fence    Fence  // may be nil, except for a job queue
+	Ledger   *ledger.Ledger
+	Profile  *history.Profile
+	Course   *history.Course
+	Progress *progress.Reporter
+	Wait     time.Duration // the user's bound for a wait, or 0
 
 	skipped, nudged atomic.Int64
 	stallSkips      atomic.Bool // the time of day may skip in a stall, as of the latest call to Facts

@@ -38,20 +38,12 @@ func (c *Clock) WasSetBack() bool { return c.setback > 0 }
 // StayAhead rules out further returns to the real time, because the program has failed after one.
 func (c *Clock) StayAhead() { c.staysAhead, c.setback = true, 0 }
 
-// returns reports whether a program whose clock is ahead should get the real time at its next start. That is harmless
-// if nothing remembers the skipped time, and it is necessary if the program uses the clock of one of the user's servers.
+// returns reports whether a program whose clock is ahead should get the real time at its next start. That is necessary
+// if it uses the clock of one of the user's servers. Otherwise it stays ahead, like mqlab's own servers.
 func (c *Clock) returns() bool {
-	f, clocks := c.Facts(), read.Clocks(c.Ledger)
-	switch {
-	case f.Worker, c.staysAhead, !clocks.Skewed:
+	f := c.Facts()
+	if f.Worker || c.staysAhead || !read.Clocks(c.Ledger).Skewed {
 		return false
-	case f.Expiring, f.Opaque, c.Profile.Source.ChecksTime:
-		return true
-	case c.HasServers:
-		return false
-	case !clocks.Stamped:
-		return true
 	}
-	soonCaughtUp := c.Course.Ahead-c.aligned < timing.DefaultPatience
-	return soonCaughtUp && !f.InStep
+	return f.Expiring || f.Opaque || c.Profile.Source.ChecksTime
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
+	"github.com/mqlab/mqlab/labs/internal/run/done"
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
 	"github.com/mqlab/mqlab/labs/internal/run/probes"
@@ -38,6 +39,7 @@ type Feeder struct {
 	Supervisor *instance.Supervisor
 	Waiter     *wait.Waiter
 	Prober     *probes.Prober
+	Done       *done.Tracker
 	Client     *request.Client
 
 	took     time.Duration

@@ -131,9 +131,9 @@ func (f *Feeder) proceed(ctx context.Context, messages []*ledger.Message) (*hist
 
 // measure learns from a single life cycle without a fault, between two of its parts.
 func (f *Feeder) measure(ctx context.Context, m *ledger.Message) {
-	f.Prober.Footprint.Refresh(ctx)
+	f.Done.Refresh(ctx)
 	f.Ledger.With(func(r *ledger.Records) {
-		f.Prober.Footprint.NoteStage(m)
+		f.Done.NoteStage(m)
 		if settled := m.Owed == 0 && !m.Settled.IsZero(); settled && !f.Profile.Source.Jobs {
 			f.Profile.Lag = max(f.Profile.Lag, r.Moved.Sub(m.Settled))
 		}

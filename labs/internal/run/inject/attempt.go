@@ -39,7 +39,7 @@ func (a *attempt) run(ctx context.Context, f plan.Fault) error {
 	if err := a.revive(ctx); err != nil {
 		return err
 	}
-	return a.World.Leave(ctx, a.trial)
+	return a.Invariants.EndPeriod(ctx, a.trial, false)
 }
 
 // joinAsNew starts an instance whose group seems never to have committed. If the program cannot

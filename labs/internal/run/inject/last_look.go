@@ -9,13 +9,11 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
-	"github.com/mqlab/mqlab/labs/internal/run/progress"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
 // LastLook starts the program once more, lets it settle, and reads the probes and the stores.
 func (in *Injector) LastLook(ctx context.Context, trials ...*ledger.Trial) (h history.Horizon, _ error) {
-	in.Progress.Report(progress.Progress{Phase: progress.LastLook})
 	if err := in.retire(ctx); err != nil {
 		return h, err
 	}
@@ -42,7 +40,7 @@ func (in *Injector) Settle(ctx context.Context, trials ...*ledger.Trial) (h hist
 	if _, err := in.Source.Pending(ctx); err != nil {
 		return h, err
 	}
-	return h, cmp.Or(in.Prober.LookAtLast(ctx), in.World.EndPeriod(ctx, trials[0], true))
+	return h, cmp.Or(in.Prober.LookAtLast(ctx), in.Invariants.EndPeriod(ctx, trials[0], true))
 }
 
 func (in *Injector) noteStall(stall *history.Stall) {
@@ -57,7 +55,7 @@ func (in *Injector) noteStall(stall *history.Stall) {
 func (in *Injector) settleForGood(ctx context.Context, skipped time.Duration, trials []*ledger.Trial) (history.Horizon, error) {
 	in.Ledger.With(func(r *ledger.Records) { r.Clocks.Sweeps = nil })
 	rested := in.Clock.Now()
-	settling := wait.Settling{Trials: trials, Skipped: skipped, Look: in.World.WhileSettling}
+	settling := wait.Settling{Trials: trials, Skipped: skipped}
 	h, err := in.Waiter.Settle(ctx, settling)
 	h.Reached += in.Profile.Settle
 	if err != nil || in.Profile.Settle > 0 {
@@ -65,12 +63,10 @@ func (in *Injector) settleForGood(ctx context.Context, skipped time.Duration, tr
 	}
 	polls := !in.Clock.Facts().WallMoves && in.Supervisor.Latest().Process.Queried().After(rested)
 	began := in.Clock.Now()
-	for in.Prober.Footprint.AwaitsRealTime(ctx, trials, polls) {
-		left := in.Waiter.Patience - in.Clock.Since(began)
-		if left <= 0 || in.World.Decided(trials) {
+	for in.Done.AwaitsRealTime(ctx, trials, polls) {
+		if in.Clock.Since(began) >= in.Waiter.Patience {
 			break
 		}
-		in.Progress.Report(progress.Progress{Phase: progress.Sweeping, Left: left})
 		// With a skip, the sweeper looks more often.
 		if err := in.Loop.Step(ctx, "late work", clock.Horizon, timing.Stride(in.Profile, h.Reached)); err != nil {
 			return h, err

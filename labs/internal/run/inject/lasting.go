@@ -87,7 +87,7 @@ func (a lasting) abandonedCall(ctx context.Context, st ledger.State, hang wait.T
 // accountedFor reports whether each of some messages is done, or has been given up in plain sight.
 func (a lasting) accountedFor(ctx context.Context, messages ...*ledger.Message) bool {
 	a.Prober.Look(ctx)
-	a.Prober.Footprint.Refresh(ctx)
+	a.Done.Refresh(ctx)
 	return ledger.Read(a.Ledger, func(r *ledger.Records) bool {
 		return !slices.ContainsFunc(messages, func(m *ledger.Message) bool {
 			if refused := m.Ending.Discarded() || m.Call.Failure != ""; refused {
@@ -96,7 +96,7 @@ func (a lasting) accountedFor(ctx context.Context, messages ...*ledger.Message) 
 			if place, _ := a.Source.Locate(read.Trace(r, a.Profile, m)); place.Name != "" {
 				return false
 			}
-			return !a.Prober.Finished(m) && !a.Prober.Footprint.KeepsAside(m)
+			return !a.Prober.Finished(m) && !a.Done.KeepsAside(m)
 		})
 	})
 }

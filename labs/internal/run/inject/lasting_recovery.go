@@ -49,7 +49,7 @@ func (a lasting) takeNewWork(ctx context.Context) error {
 // offer sends a new message, and reports whether the program has refused it or set it aside.
 func (a lasting) offer(ctx context.Context) (refused bool, _ error) {
 	t := a.trial
-	if send, err := a.World.BeforeFollowUp(ctx, t); !send {
+	if send, err := a.BeforeFollowUp(ctx, t); !send {
 		return false, err
 	}
 	if err := a.Feeder.SendBatch(ctx, t, 1); err != nil || t.Stall != nil {

@@ -93,9 +93,7 @@ func (a *attempt) dismiss(ctx context.Context, grace time.Duration) error {
 		a.Supervisor.HastenEnd(ctx, other)
 		a.Supervisor.AwaitEnd(ctx, other, grace)
 	}
-	// Without tracing, the tap keeps a single list of members. And a probe may need a service on its usual port.
-	oneList := a.Profile.Source.Commits && !a.Profile.Traced()
-	if oneList || a.Profile.Source.OnlyRequests {
+	if a.Profile.Source.OnlyRequests { // a probe may need the service on its usual port
 		if err := a.Supervisor.StopBoth(ctx); err != nil {
 			return err
 		}

@@ -13,17 +13,14 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
-// enter gets an instance and the world ready for a fault, or returns why the fault cannot be tried.
-func (in *Injector) enter(ctx context.Context, f plan.Fault) (notTried string, _ error) {
+// enter gets an instance ready for a fault.
+func (in *Injector) enter(ctx context.Context, f plan.Fault) error {
 	if f.Halt.Kind() == fault.KillTwin {
 		if err := in.sweepEarlier(ctx); err != nil {
-			return "", err
+			return err
 		}
 	}
-	if err := in.Prepare(ctx, f); err != nil {
-		return "", err
-	}
-	return in.World.Admit(ctx, f)
+	return in.Prepare(ctx, f)
 }
 
 // sweepEarlier lets a single instance finish what earlier faults have left to a sweeper. If two instances raced for
@@ -35,16 +32,13 @@ func (in *Injector) sweepEarlier(ctx context.Context) error {
 	}
 	defer in.Clock.ShortenPolls()()
 	_, err := in.Waiter.Settle(ctx, wait.Settling{Trials: trials, Look: in.Prober.LookAfterSkips})
-	return cmp.Or(err, in.World.EndPeriod(ctx, read.Current(in.Ledger), false))
+	return cmp.Or(err, in.Invariants.EndPeriod(ctx, read.Current(in.Ledger), false))
 }
 
 // Prepare stops the running instance if it does not suit a fault.
 func (in *Injector) Prepare(ctx context.Context, f plan.Fault) error {
 	relays := in.Relay(f)
 	if ledger.Read(in.Ledger, func(r *ledger.Records) bool { return in.suits(r.Latest(), f, relays) }) {
-		if f.Messages > 1 { // the feeder stops a job worker before a batch
-			return in.World.BeforeStop(ctx)
-		}
 		return nil
 	}
 	return in.retire(ctx)
@@ -95,14 +89,11 @@ func worn(i *ledger.Instance, next *fault.Kind) bool {
 // retire replaces the running instance. If it has survived errors, it first gets the time of day that its timers have
 // skipped, because a retry may be waiting in its memory.
 func (in *Injector) retire(ctx context.Context) error {
-	if err := in.World.BeforeStop(ctx); err != nil {
-		return err
-	}
 	owed := ledger.Read(in.Ledger, func(r *ledger.Records) time.Duration { return owedTime(r.Latest()) })
 	if owed > 0 && !in.Course.Stuck {
 		t := read.Current(in.Ledger)
 		_, err := in.Waiter.Settle(ctx, wait.Settling{Trials: []*ledger.Trial{t}, Length: owed, Look: in.Prober.LookAfterSkips})
-		if err = cmp.Or(err, in.World.EndPeriod(ctx, t, false)); err != nil {
+		if err = cmp.Or(err, in.Invariants.EndPeriod(ctx, t, false)); err != nil {
 			return err
 		}
 	}

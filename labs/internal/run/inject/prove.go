@@ -22,7 +22,7 @@ func (a *attempt) prove(ctx context.Context) (err error) {
 		return nil
 	}
 	a.Ledger.With((*ledger.Records).DisarmSecondKill)
-	if send, err := a.World.BeforeFollowUp(ctx, t); !send {
+	if send, err := a.BeforeFollowUp(ctx, t); !send {
 		return err
 	}
 	defer a.markRecovery()()
@@ -75,7 +75,7 @@ func (a *attempt) proveService(ctx context.Context) error {
 		return nil
 	}
 	a.followedUp = true
-	if send, err := a.World.BeforeFollowUp(ctx, a.trial); !send {
+	if send, err := a.BeforeFollowUp(ctx, a.trial); !send {
 		return err
 	}
 	cut, recovered := a.markRecovery(), a.Prober.Done(a.trial)

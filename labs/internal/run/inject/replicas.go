@@ -107,9 +107,10 @@ func (a *attempt) Scale(ctx context.Context) error {
 	return a.roundUpTraffic(ctx)
 }
 
-// roundUpTraffic sends the rest of the fault's messages, and ends it. With --send, the extra messages would take too long.
+// roundUpTraffic sends the rest of the fault's messages, and ends it. The load of the machine must not decide their
+// number, because each number needs references of its own. With --send, the extra messages would take too long.
 func (a *attempt) roundUpTraffic(ctx context.Context) error {
-	if sent := len(a.trial.Messages); a.FixedTraffic && !a.Setup.ByCommand {
+	if sent := len(a.trial.Messages); !a.Setup.ByCommand {
 		for lane := sent; lane < timing.Traffic(sent); lane++ {
 			if err := a.Feeder.Send(ctx, a.trial, lane); err != nil {
 				return err
@@ -121,7 +122,7 @@ func (a *attempt) roundUpTraffic(ctx context.Context) error {
 
 // backlogIsFull reports whether further messages would only wait. A busy machine thus gets no more traffic than an idle one.
 func (a *attempt) backlogIsFull() bool {
-	return a.FixedTraffic && read.Locked(a.Ledger, a.trial.Untouched) >= timing.FullBacklog
+	return read.Locked(a.Ledger, a.trial.Untouched) >= timing.FullBacklog
 }
 
 // leaveAmidTraffic stops the first instance. For a program that does not handle the signal, that is a crash, so it comes

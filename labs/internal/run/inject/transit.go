@@ -66,5 +66,5 @@ func (a lasting) staysInTransit(ctx context.Context) (stays bool, _ error) {
 }
 
 func (a lasting) isInTransit(ctx context.Context) bool {
-	return a.Prober.Footprint.InTransit(ctx, read.Last(a.trial))
+	return a.Done.InTransit(ctx, read.Last(a.trial))
 }

@@ -4,6 +4,7 @@ package probes
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -15,7 +16,7 @@ import (
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
-// Prober reads the probes, and keeps each look.
+// Prober reads the probes, and asks the footprint.
 type Prober struct {
 	Read        func(context.Context, labs.Probe) ([]string, error)
 	Check       func(context.Context, labs.Probe) error // may be nil
@@ -33,7 +34,7 @@ type Prober struct {
 	Proven bool
 
 	results  []*probeResult
-	looks    []history.Look
+	stored   probeResult    // what the footprint says
 	shown    history.Counts // for each message, the lowest count of all probes
 	begun    history.Counts // the highest count
 	at       time.Time      // when the latest look began
@@ -47,16 +48,11 @@ type Prober struct {
 
 // Use sets the probes, of which those for events come last.
 func (p *Prober) Use(probes []labs.Probe) {
+	p.stored.expired = history.Counts{}
 	for i, probe := range probes {
 		p.results = append(p.results, &probeResult{probe: probe, expired: history.Counts{}})
 		p.Setup.Probes = append(p.Setup.Probes, history.Probe{Kind: probe.Kind, Text: probe.Text, Events: i >= len(probes)-len(p.Test.Events)})
 	}
-}
-
-// CountEvents makes the program's events its work, in a test without a probe.
-func (p *Prober) CountEvents() {
-	i := slices.IndexFunc(p.Setup.Probes, func(p history.Probe) bool { return p.Kind == labs.ProbeState })
-	p.results[i].probe.Kind, p.Setup.Probes[i].Kind = labs.ProbeSent, labs.ProbeSent
 }
 
 // CheckEarly refuses a probe that can never work. The program must have started, because it may create its database
@@ -80,23 +76,28 @@ func (p *Prober) Look(ctx context.Context) {
 		return
 	}
 	agedSince := p.agedSince()
+	times, begun := p.Footprint.Count(ctx)
+	p.Ledger.With(func(r *ledger.Records) { p.update(r, &p.stored, times, time.Time{}) })
 	for i, result := range p.results {
-		p.looks = append(p.looks, p.lookAt(ctx, i, result, agedSince))
+		p.lookAt(ctx, i, result, agedSince)
 	}
-	p.took, p.shown, p.begun = timing.Since(p.Clock, p.at), history.Counts{}, p.Footprint.Begun()
+	p.took, p.shown, p.begun = timing.Since(p.Clock, p.at), history.Counts{}, begun
 	p.Ledger.With(p.Footprint.MarkHalfway)
-	for _, result := range p.results {
+	for _, result := range p.all() {
 		for number, times := range result.counts {
 			p.begun[number] = max(p.begun[number], times)
 		}
 	}
-	for number, times := range p.results[0].counts {
-		for _, other := range p.results[1:] {
+	for number, times := range p.stored.counts {
+		for _, other := range p.results {
 			times = min(times, other.counts[number])
 		}
 		p.shown[number] = times
 	}
 }
+
+// all returns the results of the footprint and of the probes.
+func (p *Prober) all() []*probeResult { return append([]*probeResult{&p.stored}, p.results...) }
 
 // agedSince begins a look, and returns since when only time has passed, or zero. A row that vanishes in such a time has
 // met its time to live. The clean-up that a skip has set off may take several looks.
@@ -114,25 +115,15 @@ func (p *Prober) agedSince() time.Time {
 	return p.aging
 }
 
-func (p *Prober) lookAt(ctx context.Context, index int, result *probeResult, agedSince time.Time) history.Look {
-	look := history.Look{Time: p.at, Probe: index}
+func (p *Prober) lookAt(ctx context.Context, index int, result *probeResult, agedSince time.Time) {
 	count := published
-	switch {
-	case p.Setup.Scout: // there is no probe yet, so any trace of a message counts
-		count = (*ledger.Records).Touched
-	case result.probe.Kind == labs.ProbeState:
-		count, agedSince = p.Footprint.Times, time.Time{}
-		if p.Footprint.HasRows() {
-			p.Footprint.Refresh(ctx)
-		}
-	case result.probe.Kind != labs.ProbeSent:
+	if result.probe.Kind != labs.ProbeSent {
 		rows, err := p.rows(ctx, result.probe)
 		if errors.Is(err, probe.ErrNothingYet) && result.mayAllHaveExpired(agedSince) {
 			err = nil
 		}
-		result.err, look.Failed = err, err != nil
-		if look.Failed {
-			return look
+		if result.err = err; err != nil {
+			return
 		}
 		if result.probe.Kind == labs.ProbeMock {
 			rows = p.mockEffects(ctx, index, rows)
@@ -140,12 +131,11 @@ func (p *Prober) lookAt(ctx context.Context, index int, result *probeResult, age
 		result.rows = rows
 		count = func(r *ledger.Records) history.Counts { return r.Matcher.Count(rows) }
 	}
-	p.Ledger.With(func(r *ledger.Records) { look.Changed = p.update(r, result, count(r), agedSince) })
-	return look
+	p.Ledger.With(func(r *ledger.Records) { p.update(r, result, count(r), agedSince) })
 }
 
-// update keeps the new counts of a probe, and returns those that have changed.
-func (p *Prober) update(r *ledger.Records, result *probeResult, counts history.Counts, agedSince time.Time) (changed history.Counts) {
+// update keeps the new counts of a probe.
+func (p *Prober) update(r *ledger.Records, result *probeResult, counts history.Counts, agedSince time.Time) {
 	kept := p.Retention
 	if len(result.expired) == 0 && kept.Wiped(p.Course.Ahead, result.counts[kept.Latest], counts[kept.Latest]) {
 		result.wiped = true
@@ -154,11 +144,11 @@ func (p *Prober) update(r *ledger.Records, result *probeResult, counts history.C
 	oldestIsGone := len(first) > 0 && counts[first[0].Number] == 0
 	ages := oldestIsGone && !result.wiped
 	counts = result.withExpired(counts, func(number string) bool { return ages && r.Untouched(number, agedSince) })
-	changed, result.counts = counts.ChangedSince(result.counts), counts
-	if changed != nil {
+	maps.DeleteFunc(counts, func(_ string, times int) bool { return times == 0 })
+	if !maps.Equal(counts, result.counts) {
 		p.noteMovement(r)
 	}
-	return changed
+	result.counts = counts
 }
 
 // noteMovement takes a change in a probe. A look that follows a write at once only confirms that write.
@@ -167,7 +157,7 @@ func (p *Prober) noteMovement(r *ledger.Records) {
 	if silence <= 0 {
 		return
 	}
-	followsWrite := p.Profile.Traced() && p.previous.Before(r.Moved)
+	followsWrite := p.previous.Before(r.Moved)
 	if followsWrite && silence < timing.SurveyEvery {
 		return
 	}

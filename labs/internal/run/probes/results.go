@@ -3,6 +3,7 @@ package probes
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -61,7 +62,7 @@ func (r *probeResult) shows(target, line string) bool {
 
 // indirect reports whether the probe is known to read a place that no moment of a line changes.
 func (r *probeResult) indirect(l moment.Line) bool {
-	known := !slices.Contains([]labs.ProbeKind{labs.ProbeCommand, labs.ProbeHTTP, labs.ProbeSent, labs.ProbeState}, r.probe.Kind)
+	known := !slices.Contains([]labs.ProbeKind{labs.ProbeCommand, labs.ProbeHTTP, labs.ProbeSent}, r.probe.Kind)
 	return known && !slices.ContainsFunc(l, func(m moment.Moment) bool { return r.probe.Reads(m.Target) })
 }
 
@@ -82,9 +83,9 @@ func (p *Prober) Broken() bool { return p.Err() != nil && !errors.Is(p.Err(), pr
 // Current reports whether the counts follow the running program.
 func (p *Prober) Current() bool { return !p.Profile.Guesses.Exclusive && p.Err() == nil }
 
-// Times returns how often each probe shows a message.
+// Times returns how often the footprint and each probe show a message.
 func (p *Prober) Times(m *ledger.Message) (all []int) {
-	for _, result := range p.results {
+	for _, result := range p.all() {
 		all = append(all, result.counts[m.Number])
 	}
 	return all
@@ -92,20 +93,20 @@ func (p *Prober) Times(m *ledger.Message) (all []int) {
 
 // RowsOf returns the highest count of a message in the probes that do not list events.
 func (p *Prober) RowsOf(m *ledger.Message) int {
-	return slices.Max(p.Times(m)[:len(p.results)-len(p.Test.Events)])
+	return slices.Max(p.Times(m)[:1+len(p.results)-len(p.Test.Events)])
 }
+
+// HasFootprint reports whether a message seems to be done, whatever the probes show.
+func (p *Prober) HasFootprint(m *ledger.Message) bool { return p.stored.counts[m.Number] > 0 }
 
 // LatestLook returns when the latest look began, and how long it took.
 func (p *Prober) LatestLook() (at time.Time, took time.Duration) { return p.at, p.took }
-
-// Looks counts the readings of probes so far.
-func (p *Prober) Looks() int { return len(p.looks) }
 
 // Reading returns the time of all looks at the probes.
 func (p *Prober) Reading() time.Duration { return p.reading }
 
 // ShowsWork reports whether any probe shows a message.
-func (p *Prober) ShowsWork() bool { return len(p.begun) > 0 && !p.Setup.Scout }
+func (p *Prober) ShowsWork() bool { return len(p.begun) > 0 }
 
 // Work returns the counts of the latest look.
 func (p *Prober) Work() ledger.Work {
@@ -125,15 +126,17 @@ func (p *Prober) State() ledger.State {
 	return ledger.Read(p.Ledger, func(r *ledger.Records) ledger.State { return r.State(p.Work()) })
 }
 
-// Complete adds the looks to a history. It needs the lock.
+// Complete adds the latest look to the last trial of a history. It needs the lock.
 func (p *Prober) Complete(h *history.History, r *ledger.Records) {
-	h.Looks, h.Setup.Probes = slices.Clip(p.looks), slices.Clone(h.Setup.Probes)
+	last := &h.Trials[len(h.Trials)-1]
+	h.Setup.Probes = slices.Clone(h.Setup.Probes)
 	for i, result := range p.results {
 		h.Setup.Probes[i].Indirect = result.indirect(p.Profile.One)
+		last.Shown = append(last.Shown, maps.Clone(result.counts))
 	}
 	h.State.Gaps = append(h.State.Gaps, p.untracedLogs()...)
 	if p.Test.Ordered {
-		h.Order = p.order(r)
+		last.Order = p.order(r)
 	}
 }
 

@@ -33,8 +33,6 @@ type Recorder struct {
 	Prober     *probes.Prober
 	Invariants *probes.Invariants
 	Hide       output.Filter
-	// Complete adds the evidence that only one way of testing has. It is called with the lock.
-	Complete func(*history.History, *ledger.Records)
 }
 
 // History returns the evidence so far. The timelines are left to Finish.
@@ -58,7 +56,6 @@ func (rec *Recorder) History() *history.History {
 		for _, m := range ledger.MessagesOf(r.Trials) {
 			h.Messages = append(h.Messages, rec.message(r, m))
 		}
-		rec.Complete(h, r)
 	})
 	if h.Course.Stage == history.Complete && !h.Setup.Replay {
 		h.Course.Untried = plan.Untried(&h.Profile, h.Trials)
@@ -88,7 +85,7 @@ func (rec *Recorder) trial(t *ledger.Trial) history.Trial {
 // message returns the evidence about a message.
 func (rec *Recorder) message(r *ledger.Records, m *ledger.Message) history.Message {
 	message := m.Message
-	message.Halfway = m.Midway()
+	message.Halfway, message.Undone = m.Midway(), !rec.Prober.HasFootprint(m)
 	message.Published, message.Unsent = slices.Clone(m.Published), slices.Clone(m.Unsent)
 	message.Work.Posts = slices.DeleteFunc(slices.Clone(m.Work.Posts), func(p history.Post) bool {
 		return rec.Ignores(p.Server)

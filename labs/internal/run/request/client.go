@@ -61,10 +61,7 @@ func (c *Client) Begin(ctx context.Context, m *ledger.Message, request labs.Fixt
 	ctx, cancel := context.WithCancelCause(ctx)
 	call := c.Ledger.CallingPart(m, request.Part, to)
 	c.attempts = append(c.attempts, openCall{c.Clock.Now(), cancel})
-	strangers := c.Patience // without tracing, every port is a stranger's
-	if c.Profile.Traced() {
-		strangers = timing.Misled(c.Patience)
-	}
+	strangers := timing.Misled(c.Patience)
 	g := guide{
 		connect: func(to netip.AddrPort) uint16 { return c.awaitPort(ctx, call, to, strangers) },
 		send:    func() { call.Arrive(ctx) },

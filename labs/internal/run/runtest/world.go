@@ -103,7 +103,6 @@ func (l launcher) Sever() int {
 	return 1
 }
 
-func (launcher) Tracing() error                { return nil }
 func (launcher) Port() int                     { return 1 }
 func (launcher) Accepted() int                 { return 1 }
 func (launcher) Learned() int                  { return 0 }

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
-	"github.com/mqlab/mqlab/labs/internal/run/progress"
 	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
@@ -221,7 +221,6 @@ func (f *finish) measurePause(st ledger.State) {
 
 // announce tells the user what a long wait is for.
 func (f *finish) announce() {
-	f.Progress.Flush()
 	what := f.outlook.awaited()
 	if what == forDelayed {
 		what = "a message in " + f.outlook.delayedIn

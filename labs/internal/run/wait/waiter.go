@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
+	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -14,7 +15,6 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
 	"github.com/mqlab/mqlab/labs/internal/run/probes"
-	"github.com/mqlab/mqlab/labs/internal/run/progress"
 	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/request"
 )

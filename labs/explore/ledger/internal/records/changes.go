@@ -1,20 +1,17 @@
 package records
 
 import (
-	"bytes"
 	"slices"
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/operation"
-	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/clocks"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/requests"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/timeline"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/work"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/propose"
 )
 
 // Describe decodes a change, and finds the messages that it mentions.
@@ -30,7 +27,6 @@ func (r Recorder) Announce(m moment.Moment, data []byte, ops []operation.Operati
 	if m.Verb == moment.Push {
 		return m, r.callers.Replies(m, data, r.By.ID)
 	}
-	r.keepLead(m, data)
 	r.noteThreads(m)
 	m, poll := r.mode.change(r, m, data)
 	r.Queue.Requests++
@@ -140,18 +136,6 @@ func (r *Records) Unanswered(since time.Time) (waiting moment.Line) {
 		}
 	}
 	return waiting
-}
-
-// keepLead keeps a moment's data for the search for a probe. A file that mentions no message is no
-// lead, unless it is a database.
-func (r *Records) keepLead(m moment.Moment, data []byte) {
-	if !r.config.KeepsLeads {
-		return
-	}
-	if units.MayHoldWork(m) && len(r.Leads) < timing.MostLeads {
-		data = bytes.Clone(data[:min(len(data), timing.MostLeadData)])
-		r.Leads = append(r.Leads, propose.Lead{Verb: m.Verb, Target: m.Target, Text: m.Text, Data: data})
-	}
 }
 
 // Touched counts each message once that the program has mentioned in its work, or has acknowledged

@@ -24,9 +24,6 @@ func (r Recorder) Subscribed(sub wire.Subscription) {
 	if sub.By != "" {
 		r.Contact.Groups[wire.Subscription{To: sub.To, By: sub.By}] = true
 	}
-	if !sub.Vanishes && !sub.Groupless {
-		r.consumes[sub.To] = true
-	}
 }
 
 // SubscribedToSource notes that the subscription gets the test's messages.
@@ -54,9 +51,7 @@ func (r Recorder) SubscribedToSource(sub wire.Subscription) {
 
 // Delivered notes a delivery on a connection, which ends with ctx. tested is false for the program's other queues.
 func (r Recorder) Delivered(ctx context.Context, d *wire.Delivery, numbers []string, tested bool) {
-	if r.config.KeepsEvents {
-		r.delivered[sha256.Sum256(d.Body)] = true
-	}
+	r.delivered[sha256.Sum256(d.Body)] = true
 	if traffic.HasPosition(d) {
 		r.Contact.Offsets[d.At.Partition] = d.At.Offset
 	} else if numbers != nil {

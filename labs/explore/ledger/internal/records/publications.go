@@ -1,7 +1,6 @@
 package records
 
 import (
-	"crypto/sha256"
 	"maps"
 	"slices"
 
@@ -13,11 +12,7 @@ import (
 // Publishing notes that the program is about to publish, and returns the messages that the publication mentions.
 func (r Recorder) Publishing(body []byte, labels string) (numbers []string) {
 	r.Contact.Published = true
-	numbers = r.Mentioned(body, labels)
-	if numbers == nil && r.config.Leftover != nil {
-		r.ownBodies[sha256.Sum256(body)] = true
-	}
-	return numbers
+	return r.Mentioned(body, labels)
 }
 
 // Published notes publications that reach the broker. about holds a moment for each.
@@ -33,10 +28,9 @@ func (r Recorder) Published(sent []wire.Publication, about moment.Line) {
 		if about[i].Numbers == nil {
 			r.countUnmarked(p)
 		}
-		if r.config.KeepsEvents && !p.Returned {
+		if !p.Returned {
 			r.Events.Add(p)
 		}
-		r.keepLead(about[i], p.Body)
 		r.worked(about[i], timeline.Published)
 	}
 }

@@ -23,7 +23,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/probe"
-	"github.com/mqlab/mqlab/labs/propose"
 )
 
 // Proxy is the proxy before the broker; see launch.Launcher.
@@ -45,10 +44,8 @@ type Config struct {
 	// Ignores reports whether the data for a destination may go missing.
 	Ignores func(destination string) bool
 	// Probed reports whether a probe reads a file or a server.
-	Probed      func(path string) bool
-	StopSignal  syscall.Signal
-	KeepsLeads  bool
-	KeepsEvents bool
+	Probed     func(path string) bool
+	StopSignal syscall.Signal
 	// Known is the knowledge of an earlier run. It may be nil.
 	Known *Knowledge
 	Keys  moment.Keys
@@ -56,8 +53,6 @@ type Config struct {
 	Hide func(string) string
 	// HideOlder replaces the texts of older rows in a change. It may be nil.
 	HideOlder func(moment.Moment) moment.Moment
-	// AutoAcking is asked without the lock before the program reads a queue with auto-ack. It may be nil.
-	AutoAcking func(ctx context.Context, queue string) error
 	// Inspect sees each change and each publish first, without the lock. It may kill the instance, and may be nil.
 	Inspect func(context.Context, *Instance, moment.Moment, []byte, []operation.Operation)
 	// Nudge moves the program's timers ahead during a stalled write. It runs without the lock.
@@ -66,10 +61,6 @@ type Config struct {
 	Wake func()
 	// Temporary reports whether mqlab runs a server, which is then on the program's clock. It may be nil.
 	Temporary func(server string) bool
-	// Leftover reports whether data stems from an earlier test. It is nil if the broker belongs to this test.
-	Leftover func(data []byte) bool
-	// TemporaryStore is the flag by which the program's work ends with the test, or "".
-	TemporaryStore string
 }
 
 // New returns empty records, which lock guards.
@@ -80,8 +71,6 @@ func New(c *Config, matcher *probe.Matcher, lock sync.Locker) *Records {
 		Matcher:   matcher,
 		messages:  messages{},
 		inHand:    map[*wire.Delivery]context.Context{},
-		consumes:  map[string]bool{},
-		ownBodies: map[[sha256.Size]byte]bool{},
 		delivered: map[[sha256.Size]byte]bool{},
 		greetings: map[string]bool{},
 		open:      map[any]staged{},
@@ -109,26 +98,21 @@ type Records struct {
 	Queue     jobs.Queue // only for a source with the trait Jobs
 	Proxy     Proxy
 	Matcher   *probe.Matcher
-	Leads     []propose.Lead // only with Config.KeepsLeads
-	Events    traffic.Events // only with Config.KeepsEvents
-	Threads   bool           // another thread or process has run beside a write of the baseline run
-	Moved     time.Time      // when something last happened to a message
-	Advanced  time.Time      // when a message was last sent, or settled for the first time
+	Events    traffic.Events
+	Threads   bool      // another thread or process has run beside a write of the baseline run
+	Moved     time.Time // when something last happened to a message
+	Advanced  time.Time // when a message was last sent, or settled for the first time
 
 	reads
-	reading  func(path string)
-	messages messages
-	requests requests.Test
-	callers  callers.Callers
-	producer producer
-	inHand   map[*wire.Delivery]context.Context // from a queue, with the context of the connection
-	// consumes holds the queues and topics in which the program uses messages up. A private queue gets only
-	// copies, and a reader without a group leaves a topic as it is.
-	consumes  map[string]bool
-	ownBodies map[[sha256.Size]byte]bool // of the program's publishes that mention no message
-	delivered map[[sha256.Size]byte]bool // the bodies of all deliveries; only with Config.KeepsEvents
-	greetings map[string]bool            // the messages that the program publishes when it starts
-	open      map[any]staged             // by transaction
+	reading   func(path string)
+	messages  messages
+	requests  requests.Test
+	callers   callers.Callers
+	producer  producer
+	inHand    map[*wire.Delivery]context.Context // from a queue, with the context of the connection
+	delivered map[[sha256.Size]byte]bool         // the bodies of all deliveries
+	greetings map[string]bool                    // the messages that the program publishes when it starts
+	open      map[any]staged                     // by transaction
 
 	unnumbered map[string]string // the number for each body of SentByCommand, or "" if several messages share it
 
