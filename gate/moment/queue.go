@@ -10,9 +10,6 @@ import (
 	"github.com/mqlab/mqlab/internal/operation"
 )
 
-// Receive is the verb of data from a server.
-const Receive = "receive"
-
 var awsOperation = lazy.Regexp(`(?im)^x-amz-target:[ \t]*\w+\.(\w+)|(?:[?&]|\r\n\r\n)Action=(\w+)`)
 
 var longWord = lazy.Regexp(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z0-9]{12,}`)

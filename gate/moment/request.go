@@ -12,9 +12,6 @@ type Request struct {
 	Left int    // the bytes of the body that a later call will send
 }
 
-// RequestOf reads the head of an HTTP request at the beginning of data.
-func RequestOf(data []byte) (r Request, found bool) { return Keys(nil).RequestOf(data) }
-
 // RequestOf is the function RequestOf with further names for the idempotency key.
 func (k Keys) RequestOf(data []byte) (r Request, found bool) {
 	start := operation.StartOfHTTP(data)

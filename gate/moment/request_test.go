@@ -76,7 +76,7 @@ func TestRequestOf(t *testing.T) {
 		"POST / HTTP/1.1\r\nClient-Token: login\r\n\r\nclientToken=login":              {Line: "POST /"},
 		"POSTED": {},
 	} {
-		if got, _ := RequestOf([]byte(data)); got != want {
+		if got, _ := Keys(nil).RequestOf([]byte(data)); got != want {
 			t.Errorf("%q gives %+v, want %+v", data, got, want)
 		}
 	}
@@ -89,7 +89,7 @@ func FuzzRequests(f *testing.F) {
 		f.Add([]byte(data[:len(data)/2]))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if r, _ := RequestOf(data); r.Left < 0 || described(Moment{Verb: "write"}, data).Reads {
+		if r, _ := Keys(nil).RequestOf(data); r.Left < 0 || described(Moment{Verb: "write"}, data).Reads {
 			t.Errorf("%q is a read of a file, or has the request %+v", data, r)
 		}
 		described(Moment{Verb: Send}, data)

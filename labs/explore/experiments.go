@@ -10,16 +10,14 @@ import (
 
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/agenda"
 	"github.com/mqlab/mqlab/labs/internal/experiment/judge"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/experiment"
-	"github.com/mqlab/mqlab/labs/internal/reuse"
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
-	"github.com/mqlab/mqlab/labs/internal/sandbox/quickstart"
+	"github.com/mqlab/mqlab/labs/sender"
 )
 
 // performExperiments gives each fault a world of its own.
@@ -30,7 +28,7 @@ func (t *Test) performExperiments(ctx context.Context, reserve func(int64) (int6
 		c.Brokers = &sandbox.Brokers{Driver: t.Driver, Start: pool.start}
 	}
 	if !t.Lab.Scenario.Test.NoQuickStart {
-		if c.Caches, err = quickstart.New(); err != nil {
+		if c.Caches, err = sandbox.NewCaches(); err != nil {
 			return nil, err
 		}
 		c.Caches.Bytecode = t.Lab.Scenario.Test.InContainer()
@@ -53,14 +51,14 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, pool *broke
 	if t.Lab.Scenario.NeedsNewNumbers() {
 		first, newNumbers = labs.WellBefore(first), reserve
 	} else {
-		t.sends = &reuse.Memory{Replayed: func() {
+		t.sends = &sender.Replays{Replayed: func() {
 			box.Say("send", "only talks to Redis, so mqlab repeats its requests, with new times and UUIDs")
 		}}
 	}
 	x := experiment.Test{
 		Sandbox:  &privateWorld{Sandbox: box, test: *t, began: began, shared: shared, newNumbers: newNumbers},
 		Scenario: &t.Lab.Scenario, First: first,
-		Failed: t.Failed, Budget: agenda.NewBudget(timing.System{}, t.Setup.Choice.Budget, time.Since(t.Began)),
+		Failed: t.Failed, Budget: experiment.NewBudget(timing.System{}, t.Setup.Choice.Budget, time.Since(t.Began)),
 		Filter: func() judge.Filter { return shared.Filter(hide) }, Withhold: t.topology.Withhold, Progress: t.Progress,
 		SlowBrokers: pool.isSlow(),
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/caller"
+	"github.com/mqlab/mqlab/labs/internal/run/request"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -43,9 +43,9 @@ func (p *instances) read(ctx context.Context, query labs.Probe) ([]string, error
 	return probe.Read(ctx, query)
 }
 
-// punctual is a caller.Guide whose command runs on the program's clock, so that it can sign a request with the time.
+// punctual is a request.Guide whose command runs on the program's clock, so that it can sign a request with the time.
 type punctual struct {
-	caller.Guide
+	request.Guide
 	clock *tracer.Clock
 	fence *launch.Fence
 }

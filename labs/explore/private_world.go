@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
@@ -21,6 +20,7 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/experiment"
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
+	"github.com/mqlab/mqlab/labs/internal/run/request"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
 	"github.com/mqlab/mqlab/labs/probe"
@@ -109,8 +109,8 @@ func (w *privateWorld) environment() run.Environment {
 		return l, nil
 	}
 	env.Read = p.read
-	env.Call = func(ctx context.Context, f labs.Fixture, g caller.Guide) error {
-		return caller.Call(ctx, f, sc.Test.Env, punctual{g, p.skewed.Load(), w.Fence})
+	env.Call = func(ctx context.Context, f labs.Fixture, g request.Guide) error {
+		return request.Call(ctx, f, sc.Test.Env, punctual{g, p.skewed.Load(), w.Fence})
 	}
 	return env
 }

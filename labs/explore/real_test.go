@@ -5,12 +5,9 @@ package explore
 import (
 	"context"
 	"fmt"
-	"io"
-	"net"
 	"os"
 	"os/exec"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -218,27 +215,15 @@ func TestRareFaults(t *testing.T) {
 	}
 }
 
-// A second broker never gets a byte, whether the program consumes from it or only publishes to it.
+// A second broker gets no connection, whether the program consumes from it or only publishes to it.
 func TestSecondBroker(t *testing.T) {
 	t.Parallel()
 	for _, variable := range []string{"ADDRESS", "EVENTS"} {
-		second := need(net.Listen("tcp", "127.0.0.1:0"))(t)
-		var received, connections int64
-		var serving sync.WaitGroup
-		serving.Go(func() {
-			for c, err := second.Accept(); err == nil; c, err = second.Accept() {
-				n, _ := io.Copy(io.Discard, c) // a reset ends the connection, too
-				received, connections = received+n, connections+1
-				succeed(t, c.Close())
-			}
-		})
-		test := newTest(t, "connects-again-to-publish", variable+"="+second.Addr().String())
+		second, connections := usersServer(t)
+		test := newTest(t, "connects-again-to-publish", variable+"="+second)
 		test.Setup.Choice.Dry = true
-		expect(t, test, safe)
-		succeed(t, second.Close())
-		serving.Wait()
-		if received != 0 || connections == 0 {
-			t.Errorf("%s: the second broker got %d bytes on %d connections", variable, received, connections)
+		if expect(t, test, safe); connections.Load() > 0 {
+			t.Errorf("%s: the second broker got %d connections", variable, connections.Load())
 		}
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/baseline"
-	"github.com/mqlab/mqlab/labs/internal/run/sourcelines"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/source"
 )
@@ -93,7 +92,7 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 		case r.Failure != "":
 			return nil, conn.Explain(fmt.Errorf("in the container: %s", r.Failure))
 		case r.Result != nil:
-			baseline.Quote(ctx, r.Result.History.Sites, sourcelines.Tree{Roots: t.Setup.Choice.Code, Origins: conn.Origins, Foreign: true, Hide: t.Hide})
+			baseline.Quote(ctx, r.Result.History.Sites, baseline.Tree{Roots: t.Setup.Choice.Code, Origins: conn.Origins, Foreign: true, Hide: t.Hide})
 			return r.Result, interruption(ctx, r.Result.History)
 		default:
 			err = send(t.answer(r))

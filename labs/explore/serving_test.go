@@ -132,14 +132,6 @@ func TestServiceThatReadsItsEventsMustSaySo(t *testing.T) {
 	expectRefusal(t, test, "name that queue or topic")
 }
 
-func TestEventsWithoutANumberCannotHideAGhost(t *testing.T) {
-	t.Parallel()
-	test := newServiceTest(t, "publishes-then-stores")
-	settings := test.Lab.Scenario.Test
-	settings.Env, test.Setup.Choice.Only = append(settings.Env, "ANONYMOUS=1"), []string{"before create"}
-	expect(t, test, assert.Inconclusive).expectCauses(t, cause{"waiting", evidence.Inconclusive})
-}
-
 func TestServiceSettlesInSkippedTime(t *testing.T) {
 	t.Parallel()
 	test := newServiceTest(t, "publishes-then-stores")

@@ -13,11 +13,11 @@ import (
 	"github.com/mqlab/mqlab/internal/freeport"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/progress"
+	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/reuse"
-	"github.com/mqlab/mqlab/labs/internal/sent"
+	"github.com/mqlab/mqlab/labs/internal/protect/harm"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
-	"github.com/mqlab/mqlab/labs/internal/topology"
+	"github.com/mqlab/mqlab/labs/sender"
 )
 
 // Test is the test of a real program on a broker.
@@ -43,9 +43,9 @@ type Test struct {
 	Recording io.Writer
 
 	earlier  []string // the numbers that earlier tests have sent
-	topology *topology.Memory
+	topology *sources.Topology
 	misses   *misses
-	sends    *reuse.Memory // nil unless the runs send the same numbers
+	sends    *sender.Replays // nil unless the runs send the same numbers
 }
 
 // Run performs the test here or in a container. It does the baseline run, and then injects the faults that suit the
@@ -55,7 +55,7 @@ func (t *Test) Run(ctx context.Context) (*Result, error) {
 	if err := t.Lab.Scenario.CheckQueue(); err != nil {
 		return nil, err
 	}
-	t.earlier = sent.Numbers(t.State)
+	t.earlier = harm.SentNumbers(t.State)
 	if t.Lab.Scenario.Test.InContainer() {
 		return t.delegate(ctx)
 	}
@@ -66,7 +66,7 @@ func (t *Test) Run(ctx context.Context) (*Result, error) {
 func (t *Test) perform(ctx context.Context, reserve func(int64) (int64, error)) (result *Result, _ error) {
 	test := t.Lab.Scenario.Test
 	ctx = connect.WithLogin(ctx, connect.Login(t.Protocol.Login))
-	t.topology, t.misses = new(topology.Memory), new(misses)
+	t.topology, t.misses = new(sources.Topology), new(misses)
 	defer func() { t.addLearned(result) }()
 	freeport.ReserveMentioned(slices.Concat(test.Command, os.Environ(), test.Env, test.Probes(), []string{test.Request})...)
 	return t.performExperiments(ctx, reserve)
@@ -79,7 +79,7 @@ func (t *Test) addLearned(r *Result) {
 	}
 	name := t.Lab.Scenario.Destination.Name()
 	routes, _ := t.topology.Routes(name)
-	r.Clues.Routes, r.History.Course.Supplied = topology.Choices(name, routes), t.topology.Supplied()
+	r.Clues.Routes, r.History.Course.Supplied = sources.Choices(name, routes), t.topology.Supplied()
 	r.Clues.Bypassed = t.topology.WasBypassed(name)
 	t.misses.addTo(r, t.Lab.Scenario.Test)
 }
@@ -87,7 +87,7 @@ func (t *Test) addLearned(r *Result) {
 func (t *Test) reserve(count int64) (int64, error) {
 	first, err := labs.Reserve(t.State, labs.FreshNumber(), count)
 	for n := first; n < first+count && err == nil; n++ {
-		err = sent.Note(t.State, n)
+		err = harm.NoteSent(t.State, n)
 	}
 	return first, err
 }

@@ -16,11 +16,7 @@ var Alarm = define(Kind{
 		Counts: interruptible,
 		Prefix: "alarm at ",
 	},
-	Strike: func(t Target, at moment.Moment) {
-		if alarmed, can := t.(interface{ Alarm(thread int) }); can { // the methods of Target are released
-			alarmed.Alarm(at.Thread)
-		}
-	},
+	Strike:   func(t Target, at moment.Moment) { t.Alarm(at.Thread) },
 	Recovery: []Step{Platform.Resume, Platform.Renew},
 })
 

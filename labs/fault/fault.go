@@ -81,6 +81,7 @@ type Target interface {
 	FailWrite(thread int)
 	LoseAnswer(thread int)
 	Unavailable(thread int)
+	Alarm(thread int)
 }
 
 // Platform does for a struck program what its surroundings would do in production.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/labs/explore/plan/naming"
+	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -25,7 +25,7 @@ func FaultNames(p *history.Profile, names []string) {
 				continue
 			}
 			for j := range names {
-				names[j] = relabelled(names[j], naming.Label(plain, i), naming.Label(steps, i))
+				names[j] = relabelled(names[j], plan.Label(plain, i), plan.Label(steps, i))
 			}
 		}
 	}
@@ -38,7 +38,7 @@ func relabelled(name, former, current string) string {
 			return rest + current
 		}
 	}
-	return strings.ReplaceAll(name, former+naming.ThenBefore, current+naming.ThenBefore)
+	return strings.ReplaceAll(name, former+plan.ThenBefore, current+plan.ThenBefore)
 }
 
 // WasCalledLoss reports whether earlier releases have reported the duplicate of an experiment as a loss, which a line of

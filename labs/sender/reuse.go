@@ -9,11 +9,10 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/tracer"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/reuse"
 )
 
 // SendReusing is Send, but does without the command if its earlier runs for the message show all that it would do.
-func (c *Command) SendReusing(ctx context.Context, f labs.Fixture, output io.Writer, m *reuse.Memory) error {
+func (c *Command) SendReusing(ctx context.Context, f labs.Fixture, output io.Writer, m *Replays) error {
 	line, fence := string(f.Body), c.launcher.Fence
 	run := func(ctx context.Context, adjust func(*tracer.Options)) ([]string, error) {
 		p, err := c.launcher.ShellWith(ctx, line, launch.Options{Output: output, Adjust: adjust})
@@ -22,7 +21,7 @@ func (c *Command) SendReusing(ctx context.Context, f labs.Fixture, output io.Wri
 		}
 		return p.Mapped(), nil
 	}
-	command := reuse.Command{Line: line, Run: run, Way: fence.Way, Files: fence.View(), Provided: c.launcher.Provides, Now: c.now}
+	command := Replayable{Line: line, Run: run, Way: fence.Way, Files: fence.View(), Provided: c.launcher.Provides, Now: c.now}
 	if err := m.Send(ctx, command); err != nil {
 		return fmt.Errorf("send with %q: %w", line, err)
 	}

@@ -19,7 +19,6 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/reuse"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
 	"github.com/mqlab/mqlab/labs/probe"
 )
@@ -43,7 +42,7 @@ type world struct {
 	*sandbox.Sandbox
 	t       *testing.T
 	command *Command
-	memory  reuse.Memory
+	memory  Replays
 }
 
 func must(t *testing.T, err error) {
@@ -158,7 +157,7 @@ func TestACommandThatDoesMoreAlwaysRuns(t *testing.T) {
 		"a second connection": `redis("SET", "job", 1); s = socket.create_connection(("127.0.0.1", 6379)); s.send(b"*1\r\n$4\r\nPING\r\n"); s.recv(9)`,
 		"ever new answers":    `redis("XADD", "jobs", "*", "job", 1)`,
 	} {
-		w.memory = reuse.Memory{}
+		w.memory = Replays{}
 		w.shell("for i in $(seq 50); do printf '%08d-0000-4000-8000-000000000000\\n' $i; done >customers")
 		for i := range 4 {
 			if !w.send(code) {

@@ -16,7 +16,6 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/protect/harm"
-	"github.com/mqlab/mqlab/labs/internal/sent"
 	"github.com/mqlab/mqlab/labs/internal/store"
 	"github.com/mqlab/mqlab/labs/probe"
 )
@@ -34,7 +33,7 @@ type guard struct {
 
 func (p Program) newGuard() *guard {
 	earlier := probe.NewMatcher(&labs.Scenario{Message: p.Message})
-	for _, number := range sent.Numbers(p.State) {
+	for _, number := range harm.SentNumbers(p.State) {
 		earlier.Add(number)
 	}
 	c := store.Config{Env: slices.Concat(os.Environ(), p.Env)}

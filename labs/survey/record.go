@@ -13,8 +13,8 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
-	"github.com/mqlab/mqlab/labs/internal/topology"
 )
 
 // Recording says what Record does with the messages.
@@ -29,7 +29,7 @@ type Recording struct {
 func (p Program) Record(ctx context.Context, d brokers.Driver, at brokers.Address, proto wire.Protocol, r Recording) (wrote bool, _ error) {
 	w := &recorder{watcher: &watcher{guard: p.newGuard()}, take: r.Take}
 	private := &labs.Scenario{Test: &labs.Test{}}
-	supplier := new(topology.Memory).Supplier(private, d, func() brokers.Address { return at })
+	supplier := new(sources.Topology).Supplier(private, d, func() brokers.Address { return at })
 	l, err := p.open(ctx, supplier.Attach(proto), at.URL(), w)
 	if err != nil {
 		return false, err

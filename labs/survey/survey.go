@@ -14,8 +14,8 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/internal/sandbox"
-	"github.com/mqlab/mqlab/labs/internal/topology"
 )
 
 const (
@@ -76,7 +76,7 @@ type Found struct {
 // Subscriptions runs the program on a broker of its own, and creates the queues and topics that it misses.
 func (p Program) Subscriptions(ctx context.Context, d brokers.Driver, at brokers.Address, proto wire.Protocol) (Found, error) {
 	w := &watcher{guard: p.newGuard()}
-	supplier := new(topology.Memory).Supplier(&labs.Scenario{Test: p.Test}, d, func() brokers.Address { return at })
+	supplier := new(sources.Topology).Supplier(&labs.Scenario{Test: p.Test}, d, func() brokers.Address { return at })
 	l, err := p.open(ctx, supplier.Attach(proto), at.URL(), w)
 	if err != nil {
 		return Found{}, err
@@ -102,7 +102,7 @@ func routesTo(ctx context.Context, d brokers.Driver, at brokers.Address, all []w
 		routes[s] = message.Tagged(s.Filter)
 		if driver, ok := d.(brokers.Exchanger); ok {
 			bindings, _ := driver.Bindings(ctx, at, s.To) // the test finds those of a queue that has gone with the program
-			routes[s] = topology.Choices(s.To, bindings)
+			routes[s] = sources.Choices(s.To, bindings)
 		}
 	}
 	return routes

@@ -12,7 +12,6 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/assert/blame"
 	"github.com/mqlab/mqlab/assert/verdict"
-	"github.com/mqlab/mqlab/cmd/mqlab/internal/explain"
 	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
@@ -95,7 +94,7 @@ func (t *Test) labWith(name string, faults []labs.Injection, strict ...string) s
 func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *report.Document {
 	h, test := t.History, t.Lab.Scenario.Test
 	var all []report.Run
-	stories := explain.Stories(h, t.Findings)
+	stories := Stories(h, t.Findings)
 	for i, run := range runs {
 		found, record := assert.Found(run), run.Record
 		all = append(all, report.Run{
@@ -155,7 +154,7 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 	}
 	unfinished := h.Course.Interrupted && h.Course.Stage == history.Baseline
 	if p := &h.Profile; !t.BaselineFailed() && !unfinished {
-		d.Test.Units, d.Test.Background = units.Path(explain.Located(h)), units.Background(p.Habits, p.Noise, slices.Concat(p.One, p.Many))
+		d.Test.Units, d.Test.Background = units.Path(Located(h)), units.Background(p.Habits, p.Noise, slices.Concat(p.One, p.Many))
 	}
 	if t.conclude(d); next != "" && next != reproduce { // each defect has that command
 		d.Test.Limits = append(d.Test.Limits, strings.TrimPrefix(next, ". ")+path)

@@ -15,9 +15,6 @@ type Call struct {
 	attempt *records.Attempt
 }
 
-// Calling adds an attempt that is about to begin.
-func (l *Ledger) Calling(m *Message, to *Instance) *Call { return l.CallingPart(m, m.Parcel.Part, to) }
-
 // CallingPart is Calling for any part of a life cycle.
 func (l *Ledger) CallingPart(m *Message, part int, to *Instance) *Call {
 	c := &Call{watcher: l.Watcher(to), number: m.Number}

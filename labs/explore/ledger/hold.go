@@ -10,7 +10,6 @@ import (
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/records"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/internal/run/rest"
 )
 
 // ticksOfRest is the rest that ends a hold. The held request is open by design, so only the threads count.
@@ -33,7 +32,7 @@ func (w Watcher) hold(ctx context.Context, m moment.Moment) (overtaken bool) {
 	}
 	clock := w.ledger.Clock
 	began := clock.Now()
-	var meter rest.Meter
+	var meter Meter
 	timing.Until(ctx, clock, held.Least+timing.BusyHold, func() bool {
 		idle, blocked := threadsBeside(m, by)
 		gone := proxy.Drained(ctx) != nil
@@ -44,7 +43,7 @@ func (w Watcher) hold(ctx context.Context, m moment.Moment) (overtaken bool) {
 		if gone || blocked { // no ack can come
 			return true
 		}
-		meter.Add(rest.Sample{Awake: !idle})
+		meter.Add(Sample{Awake: !idle})
 		return meter.Lasted(ticksOfRest) && timing.Since(clock, began) > held.Least
 	})
 	w.with(func(r recorder) { r.EndHold(held) })
@@ -85,10 +84,10 @@ func happenedSince(l moment.Line, since time.Time, is func(moment.Moment) bool) 
 func (w Watcher) awaitOthers(ctx context.Context, held moment.Moment, least time.Duration) {
 	clock, by := w.ledger.Clock, Read(w.ledger, w.by)
 	began := clock.Now()
-	var meter rest.Meter
+	var meter Meter
 	timing.Until(ctx, clock, least+timing.BusyHold, func() bool {
 		idle, blocked := threadsBeside(held, by)
-		meter.Add(rest.Sample{Awake: !idle})
+		meter.Add(Sample{Awake: !idle})
 		if !meter.Lasted(ticksOfRest) {
 			return false
 		}

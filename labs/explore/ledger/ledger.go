@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/labs/explore/ledger/internal/clocks"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/jobs"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/records"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/traffic"
@@ -102,13 +101,11 @@ type (
 	// Work is what the probes show of that progress.
 	Work = records.Work
 	// Clocks notes whether a program depends on time that mqlab cannot skip.
-	Clocks = clocks.Clocks
+	Clocks = records.Clocks
 	// Sweep is a request that may compare stored records with the clock of a user's server.
-	Sweep = clocks.Sweep
+	Sweep = records.Sweep
 	// Effect is a kind of write.
 	Effect = work.Effect
-	// Effort measures how long the program has worked on messages.
-	Effort = work.Effort
 )
 
 // EffectOf returns the kind of a write.

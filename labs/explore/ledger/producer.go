@@ -5,7 +5,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/internal/run/rest"
 )
 
 // ticksOfBlock is how long a program must be idle before its API counts as blocked. That outlasts the answer of a database on a busy machine.
@@ -14,13 +13,13 @@ const ticksOfBlock = int(timing.Promptly / timing.Tick)
 // awaitAPI holds the data for a worker while the same program is adding jobs, so that no fault strikes before their
 // callers have an answer, and a batch arrives as a whole.
 func (w Watcher) awaitAPI(ctx context.Context, m moment.Moment) {
-	var meter rest.Meter
+	var meter Meter
 	timing.Until(ctx, w.ledger.Clock, timing.AddingJobs, func() bool {
 		if !ask(w, func(r recorder) bool { return r.MustAwaitAPI(m) }) {
 			return true
 		}
 		idle := Read(w.ledger, w.by).Idle()
-		meter.Add(rest.Sample{Awake: !idle || !ask(w, recorder.InCall)})
+		meter.Add(Sample{Awake: !idle || !ask(w, recorder.InCall)})
 		if meter.Lasted(ticksOfBlock) {
 			w.with(recorder.BlocksAPI)
 		}

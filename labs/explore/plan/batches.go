@@ -5,7 +5,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -14,7 +13,7 @@ import (
 // InBatches returns the faults for a program that finishes several messages together. Any other program takes the
 // path of a single message for each of them, where it has met these faults already.
 func InBatches(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
-	if !choose.Batches(p) {
+	if !Batches(p) {
 		return nil, 0
 	}
 	return limit(c, append(errorsAmidBatch(p), crashesAtLastMessage(p, c)...), timing.MostUnits)
@@ -24,8 +23,8 @@ func InBatches(p *history.Profile, c history.Choice) (faults []Fault, skipped in
 // the earlier messages whose work the error has undone, nor skip the later ones. SQL gets a deadlock, because after a
 // broken connection the rollback fails too, and its error replaces the one that the handler has chosen.
 func errorsAmidBatch(p *history.Profile) (faults []Fault) {
-	steps := choose.Counted(slices.DeleteFunc(slices.Clone(p.Many), p.Bookkeeping), fault.FailWrite)
-	for _, i := range choose.AmidBatch(steps) {
+	steps := Counted(slices.DeleteFunc(slices.Clone(p.Many), p.Bookkeeping), fault.FailWrite)
+	for _, i := range AmidBatch(steps) {
 		kind := fault.FailWrite
 		if steps[i].SQL {
 			kind = fault.Deadlock
@@ -50,7 +49,7 @@ func amidSix(kind *fault.Kind, steps moment.Line, i int) Fault {
 func crashesAtLastMessage(p *history.Profile, c history.Choice) (faults []Fault) {
 	steps := p.Many.Steps()
 	occasional, _ := Occasional(p, c)
-	for _, i := range choose.LastUnits(p, steps) {
+	for _, i := range LastUnits(p, steps) {
 		f := at(labs.Injection{Name: "before ", Messages: timing.Several}, steps, i)
 		if !slices.ContainsFunc(occasional, func(o Fault) bool { return o.Name == f.Name }) {
 			faults = append(faults, f)

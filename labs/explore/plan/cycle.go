@@ -7,7 +7,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -80,7 +79,7 @@ func Reorderings(p *history.Profile, c history.Choice) (faults []Fault) {
 			continue
 		}
 		faults = append(faults, onArrival(later, fault.Swap, fmt.Sprintf("message %d before message %d", later, earlier))...)
-		steps, points := choose.MayFollowChecks(choose.OwnWork(partOf(p, earlier)))
+		steps, points := MayFollowChecks(OwnWork(partOf(p, earlier)))
 		points, _ = limit(c, points, timing.FewAlike)
 		collisions := atEach(c, of(fault.Collide, "before "), steps, points)
 		faults = append(faults, atPart(earlier, fmt.Sprintf("messages %d and %d at once, ", earlier, later), collisions)...)

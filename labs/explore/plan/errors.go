@@ -5,7 +5,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -13,8 +12,8 @@ import (
 
 // Errors returns the faults in which a write or a request fails.
 func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
-	steps := choose.Counted(choose.OwnWork(p), fault.FailWrite)
-	points, skipped := limit(c, choose.WithRepeats(steps, choose.Fallible(p)), timing.MostUnits)
+	steps := Counted(OwnWork(p), fault.FailWrite)
+	points, skipped := limit(c, WithRepeats(steps, Fallible(p)), timing.MostUnits)
 	faults = atEach(c, failing(fault.FailWrite, 0), steps, points)
 	if c.FailWrites {
 		all, more := AtWrites(p, c, fault.FailWrite)
@@ -23,13 +22,13 @@ func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) 
 		})
 		faults, skipped = append(all, faults...), skipped+more
 	}
-	if last := choose.LastCommit(steps); last >= 0 {
+	if last := LastCommit(steps); last >= 0 {
 		faults = append(faults, errorAmidSix(p, steps[last]))
 	}
 	faults = append(faults, errorsInTheQueue(p)...)
 	for _, kind := range []*fault.Kind{fault.LoseAnswer, fault.Unavailable, fault.Alarm} {
-		steps := choose.Counted(choose.OwnWork(p), kind)
-		points, more := limit(c, choose.Decisive(steps), timing.MostUnits)
+		steps := Counted(OwnWork(p), kind)
+		points, more := limit(c, Decisive(steps), timing.MostUnits)
 		faults, skipped = append(faults, atEach(c, failing(kind, 0), steps, points)...), skipped+more
 	}
 	return faults, skipped
@@ -37,7 +36,7 @@ func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) 
 
 // errorAmidSix fails a write in the middle of a batch.
 func errorAmidSix(p *history.Profile, write moment.Moment) Fault {
-	f, many := failing(fault.FailWrite, timing.Several), choose.Counted(p.Many, fault.FailWrite)
+	f, many := failing(fault.FailWrite, timing.Several), Counted(p.Many, fault.FailWrite)
 	place := moment.Place{Pattern: write.Aim(), Own: write.Own && write.Operation != ""}
 	place.Nth = max(1, place.Count(many, len(many)-1).Nth/2)
 	f.Name, f.Halt.Moment = "error amid six messages", before(place).Moment

@@ -6,7 +6,6 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -15,7 +14,7 @@ import (
 func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
 	faults = modeOf(p).cuts()
 	steps := p.One.Steps()
-	for _, i := range choose.FirstPublishes(steps) {
+	for _, i := range FirstPublishes(steps) {
 		cut, refused := of(fault.Cut, "connection cut before "), of(fault.Refuse, "refusal of ")
 		cut.Meanwhile, refused.Meanwhile = 1, 1
 		faults = append(faults, at(cut, steps, i), at(refused, steps, i))
@@ -32,7 +31,7 @@ func Connection(p *history.Profile, s *history.Setup) (faults []Fault) {
 // A cut misses that write if the client retries from memory. For a publish without confirms, the cut is enough.
 func DuringPublishes(p *history.Profile) (faults []Fault) {
 	steps, relayed := p.One.Steps(), map[string]bool{}
-	for _, i := range choose.ConfirmedPublishes(steps) {
+	for _, i := range ConfirmedPublishes(steps) {
 		f := atPublish(labs.Injection{Name: "during ", Halt: labs.Strike{SlowPublish: true}}, steps, i)
 		for j := range f.Fallbacks {
 			f.Fallbacks[j].SlowPublish = true
@@ -78,7 +77,7 @@ func Stalls(p *history.Profile) (faults []Fault) {
 // AfterOutages returns the crashes that find a program which stops waiting for a confirm after a timeout.
 func AfterOutages(p *history.Profile) (faults []Fault) {
 	steps, relayed := p.One.Steps(), false
-	for _, i := range choose.ConfirmedPublishes(steps) {
+	for _, i := range ConfirmedPublishes(steps) {
 		if modeOf(p).overtakes(steps[i:]) {
 			f := atPublish(of(fault.OutageKill, "outage and crash at "), steps, i)
 			if steps[i].Relayed { // all events of an outbox take the same code

@@ -5,8 +5,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
-	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -32,7 +30,7 @@ func sharedRecoveries(p *history.Profile, mended []Fault) (faults []Fault) {
 		mended = beforeLastCommit(p.One.Steps())
 	}
 	for _, f := range mended[:min(len(mended), timing.MostOfAKind/2)] {
-		naming.Rename(&f.Injection, naming.TwoRecover, "", "")
+		Rename(&f.Injection, TwoRecover, "", "")
 		f.Halt.How, f.Fallbacks = string(fault.KillTwin.ID), nil
 		faults = append(faults, f)
 	}
@@ -40,7 +38,7 @@ func sharedRecoveries(p *history.Profile, mended []Fault) (faults []Fault) {
 }
 
 func beforeLastCommit(steps moment.Line) []Fault {
-	if i := choose.LastCommit(steps); i >= 0 {
+	if i := LastCommit(steps); i >= 0 {
 		return []Fault{at(labs.Injection{Name: "before "}, steps, i)}
 	}
 	return nil

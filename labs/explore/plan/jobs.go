@@ -7,7 +7,6 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -31,13 +30,13 @@ func (w worker) malformed() []Fault {
 
 // AfterTheWork returns the time from the last change of a job to its last step, which is mostly the ack.
 func AfterTheWork(p *history.Profile) time.Duration {
-	return p.One.WorkSince(choose.EndOfWork(p, p.One))
+	return p.One.WorkSince(EndOfWork(p, p.One))
 }
 
 // afterLastChange returns a crash right behind the work of a job. The line lacks an ack that looks like a poll.
 func afterLastChange(p *history.Profile) []Fault {
 	steps := p.One.Steps()
-	i := choose.EndOfWork(p, steps)
+	i := EndOfWork(p, steps)
 	if i < 0 {
 		return nil
 	}
@@ -65,12 +64,12 @@ func whileFetching(p *history.Profile) (faults []Fault) {
 func (w worker) cuts() (faults []Fault) {
 	p, steps := w.p, w.p.One.Steps()
 	var points []int
-	for _, from := range []int{0, choose.EndOfWork(p, steps) + 1} {
+	for _, from := range []int{0, EndOfWork(p, steps) + 1} {
 		if i := slices.IndexFunc(steps[from:], p.Bookkeeping); i >= 0 {
 			points = append(points, from+i)
 		}
 	}
-	last := choose.Last(steps, func(m moment.Moment) bool { return units.SendsTo(m, p.Jobs.Server) })
+	last := lastIndex(steps, func(m moment.Moment) bool { return units.SendsTo(m, p.Jobs.Server) })
 	if points == nil && last >= 0 {
 		points = []int{last}
 	}
@@ -117,7 +116,7 @@ func mayClaim(m moment.Moment) bool {
 // Overruns returns the faults in which a handler outlasts its lease: before its first change, and
 // before the last change that may follow a duplicate check.
 func Overruns(p *history.Profile) (faults []Fault) {
-	steps, points := choose.AfterChecks(p)
+	steps, points := AfterChecks(p)
 	if points == nil {
 		return nil
 	}

@@ -8,8 +8,6 @@ import (
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
-	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -18,8 +16,8 @@ import (
 // Deadlocks returns a deadlock at the last change of each distinct transaction. A handler that repeats only the
 // failed statement then loses the most.
 func Deadlocks(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
-	steps := choose.Counted(choose.OwnWork(p), fault.Deadlock)
-	points, skipped := limit(c, choose.LastStatements(steps), timing.MostUnits)
+	steps := Counted(OwnWork(p), fault.Deadlock)
+	points, skipped := limit(c, LastStatements(steps), timing.MostUnits)
 	for _, i := range points {
 		faults = append(faults, likeAnError(at(failing(fault.Deadlock, 0), steps, i), steps, i))
 	}
@@ -28,7 +26,7 @@ func Deadlocks(p *history.Profile, c history.Choice) (faults []Fault, skipped in
 
 // likeAnError lets the line of an accept file that excuses an error at a step excuse a newer fault there too.
 func likeAnError(f Fault, steps moment.Line, i int) Fault {
-	f.Covers = naming.Equivalents(failing(fault.FailWrite, 0), steps, i)
+	f.Covers = Equivalents(failing(fault.FailWrite, 0), steps, i)
 	return f
 }
 
@@ -51,10 +49,10 @@ func LongOutages(p *history.Profile) (faults []Fault) {
 		}
 	}
 	names := map[string]int{}
-	for _, i := range choose.FirstRequests(p, steps) {
+	for _, i := range FirstRequests(p, steps) {
 		name := serverName(p, steps[i])
 		names[name]++
-		add(name+naming.Ordinal(names[name]), likeAnError(at(labs.Injection{}, steps, i), steps, i))
+		add(name+Ordinal(names[name]), likeAnError(at(labs.Injection{}, steps, i), steps, i))
 	}
 	if _, named := names[theQueue]; p.Source.Jobs && !named {
 		add(theQueue, Fault{Injection: labs.Injection{Halt: onDelivery}})
@@ -81,9 +79,9 @@ func serverName(p *history.Profile, m moment.Moment) string {
 	case m.SQL:
 		return "the database"
 	case m.Encrypted > 0, m.Text == "":
-		return naming.Server(m.Target)
+		return Server(m.Target)
 	}
-	return "the server of " + naming.Label(moment.Line{m}, 0)
+	return "the server of " + Label(moment.Line{m}, 0)
 }
 
 // atTheBroker returns the first moment at which the work needs the broker.
@@ -102,14 +100,14 @@ func atTheBroker(p *history.Profile, steps moment.Line) (_ Fault, uses bool) {
 
 // Hangs returns a fault for each distinct call to an HTTP server or a mail server.
 func Hangs(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
-	steps := choose.Counted(choose.OwnWork(p), fault.NeverAnswer)
+	steps := Counted(OwnWork(p), fault.NeverAnswer)
 	calls := func(m moment.Moment) bool {
 		if units.Incidental(m) {
 			return false
 		}
 		return m.HTTP() || m.Operation == operation.Mail
 	}
-	points, skipped := limit(c, choose.Distinct(steps, calls), timing.MostOfAKind)
+	points, skipped := limit(c, Distinct(steps, calls), timing.MostOfAKind)
 	return atEach(c, of(fault.NeverAnswer, fault.NeverAnswer.AtWrites.Prefix), steps, points), skipped
 }
 

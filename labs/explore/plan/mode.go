@@ -5,7 +5,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -52,7 +51,7 @@ func (c consumer) cuts() []Fault {
 	if c.p.Source.Commits { // a client that commits offsets keeps its position, and gets no redelivery
 		return nil
 	}
-	steps, points := choose.AfterChecks(c.p)
+	steps, points := AfterChecks(c.p)
 	if points == nil {
 		return nil
 	}
@@ -62,7 +61,7 @@ func (c consumer) cuts() []Fault {
 }
 
 func (c consumer) freezes(choice history.Choice) ([]Fault, int) {
-	steps, points := choose.AfterChecks(c.p)
+	steps, points := AfterChecks(c.p)
 	points, skipped := limit(choice, points, mostInASearch)
 	return atEach(choice, of(fault.Pause, "frozen before "), steps, points), skipped
 }

@@ -3,8 +3,6 @@ package plan
 import (
 	"slices"
 
-	"github.com/mqlab/mqlab/internal/units"
-	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -13,56 +11,10 @@ import (
 // so every part of a split test needs it.
 func Opening(faults []Fault) []Fault { return allOf(faults, func(f Fault) bool { return f.opens }) }
 
-// Early chooses the faults that follow the opening: a telling fault of each hazard, and then those that need
-// no start. faults must count for the verdict, because a stuck program gets no further fault.
-//
-// An instance that has survived errors, failed publishes or a second instance is replaced before it meets another
-// hazard. Such faults therefore stay together, and a fault that needs a new instance anyway follows the errors.
-// The start that this saves pays for an early second instance.
-func Early(p *history.Profile, faults []Fault) []Fault {
-	faults = allOf(faults, func(f Fault) bool { return !f.Halt.Kind().Lingers() }) // each of these costs a start
-	errors, connection := allOf(faults, ofHazard(fault.Errors)), allOf(faults, ofHazard(fault.Connection))
-	samples := slices.Concat(
-		firstOf(connection, ofKind(fault.Cut)),
-		beforeLastWork(p, faults),
-		firstOf(faults, ofKind(fault.SendAgain)),
-		firstOf(faults, ofKind(fault.Swap)),
-		firstOf(faults, ofHazard(fault.Shutdown)))
-	fresh := firstOf(faults, func(f Fault) bool { return needsNewInstance(p, f) })
-	if fresh == nil {
-		return slices.Concat(samples, connection, errors)
-	}
-	// The instance after an outage runs behind a relay, and the search needs a plain one.
-	plain := firstOf(faults, func(f Fault) bool { return f.basic && f.Halt.Kind() == fault.Kill })
-	return slices.Concat(samples, firstOf(faults, ofKind(fault.Scale, fault.Twin)), errors, fresh, connection, plain)
-}
-
 // ErrorAndRace returns the first error of a database and the first fault with two healthy instances.
 func ErrorAndRace(faults []Fault) []Fault {
 	brief := allOf(faults, func(f Fault) bool { return !f.Halt.Kind().Lingers() })
 	return append(firstOf(brief, ofHazard(fault.Errors)), firstOf(faults, ofKind(fault.Scale, fault.Twin))...)
-}
-
-func needsNewInstance(p *history.Profile, f Fault) bool {
-	if f.Fresh {
-		return true
-	}
-	basicBatch := f.basic && f.Messages > 1
-	return basicBatch && p.Source.Jobs
-}
-
-// beforeLastWork returns the crash that leaves the most work half done.
-func beforeLastWork(p *history.Profile, faults []Fault) []Fault {
-	steps := p.One.Steps()
-	for _, f := range slices.Backward(faults) {
-		if f.Point == 0 {
-			continue
-		}
-		if m := steps[f.Point-1]; units.HandlerChanges(m) && !p.Bookkeeping(m) {
-			return []Fault{f}
-		}
-	}
-	return nil
 }
 
 // Named returns the faults that have some names, and the crashes that must come before such faults.
@@ -76,7 +28,7 @@ func Named(faults []Fault, names []string) []Fault {
 }
 
 // leadsTo reports whether a name is that of the fault, or of a fault that is derived from it.
-func (f Fault) leadsTo(name string) bool { return name == f.Name || naming.DerivesFrom(name, f.Name) }
+func (f Fault) leadsTo(name string) bool { return name == f.Name || DerivesFrom(name, f.Name) }
 
 // Movable returns the faults that may run before their turn. They must count for the verdict, and their names
 // must identify them.

@@ -15,30 +15,6 @@ func oneOfEachKind() (faults []Fault) {
 	return faults
 }
 
-func TestEarlyFaultsCountAndStayTogether(t *testing.T) {
-	t.Parallel()
-	p, fresh := &history.Profile{}, Fault{Injection: of(fault.Kill, "fresh")}
-	fresh.Fresh = true
-	for name, c := range map[string]struct {
-		strict, want []fault.Hazard
-		more         []Fault
-	}{
-		"conditions": {nil, []fault.Hazard{"connection", "shutdown", "errors", "crash", "connection"}, []Fault{fresh}},
-		"strict": {
-			fault.Hazards(), []fault.Hazard{"connection", "resend", "order", "shutdown", "instances", "errors", "crash", "connection"}, []Fault{fresh},
-		},
-		"no start to spare": {fault.Hazards(), []fault.Hazard{"connection", "resend", "order", "shutdown", "connection", "errors"}, nil},
-	} {
-		var got []fault.Hazard
-		for _, f := range Early(p, Movable(p, history.Choice{Strict: c.strict}, append(oneOfEachKind(), c.more...))) {
-			got = append(got, f.Halt.Kind().Hazard)
-		}
-		if got = slices.Compact(got); !slices.Equal(got, c.want) {
-			t.Errorf("%s: the hazards are %v, want %v", name, got, c.want)
-		}
-	}
-}
-
 func TestNamesakesKeepTheirTurns(t *testing.T) {
 	t.Parallel()
 	if got := Movable(&history.Profile{}, history.Choice{}, slices.Repeat(oneOfEachKind(), 2)); len(got) > 0 {

@@ -6,7 +6,6 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -34,7 +33,7 @@ func Peers(p *history.Profile, t *history.Trial, line moment.Line) []string {
 	if next < 0 {
 		return nil
 	}
-	return append(naming.Equivalents(labs.Injection{Name: "before "}, steps, next), naming.Equivalents(failing(fault.FailWrite, 0), steps, next)...)
+	return append(Equivalents(labs.Injection{Name: "before "}, steps, next), Equivalents(failing(fault.FailWrite, 0), steps, next)...)
 }
 
 // letsStepHappen reports whether the struck step takes effect, as it does if a stop signal arrives or its answer is lost.

@@ -6,8 +6,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
-	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/source"
@@ -78,7 +76,7 @@ func amid(p *history.Profile) labs.Strike {
 		steps = regular
 	}
 	i := (len(steps) - 1) / 2
-	if work := choose.Last(steps[:i+1], moment.Moment.Works); work >= 0 { // the number of acks may depend on a timer
+	if work := lastIndex(steps[:i+1], moment.Moment.Works); work >= 0 { // the number of acks may depend on a timer
 		i = work
 	}
 	return before(moment.Place{Pattern: steps[i].Verb}.Count(steps, i))
@@ -88,9 +86,9 @@ func amid(p *history.Profile) labs.Strike {
 // the step's name does not come again, for example because it holds a random word, the step is
 // found by its file or by its verb.
 func at(f labs.Injection, steps moment.Line, i int) Fault {
-	naming.AppendStep(&f, "", steps, i)
+	AppendStep(&f, "", steps, i)
 	if f.Messages > 0 {
-		naming.Rename(&f, "six messages, ", "", "")
+		Rename(&f, "six messages, ", "", "")
 	}
 	f.Halt.Moment = before(moment.PlaceOf(steps, i)).Moment
 	by := func(pattern string) labs.Strike {
@@ -119,7 +117,7 @@ func shiftsAtStart(place labs.Strike, step moment.Moment) bool {
 func atEach(c history.Choice, in labs.Injection, steps moment.Line, points []int) (faults []Fault) {
 	for _, i := range points {
 		f := at(in, steps, i)
-		f.Covers = naming.Equivalents(in, steps, i)
+		f.Covers = Equivalents(in, steps, i)
 		faults = append(faults, f)
 	}
 	for _, part := range c.Only {
@@ -160,7 +158,7 @@ func Path(p *history.Profile, trials []history.Trial) (points []history.Point) {
 	ack := steps.Index(moment.Ack)
 	for i, m := range steps {
 		if here := func(t history.Trial) bool { return t.Point == i+1 }; m.TakesEffect() || slices.ContainsFunc(trials, here) {
-			add("before "+naming.Label(steps, i), here)
+			add("before "+Label(steps, i), here)
 		}
 		if i == ack {
 			named(nameAfterAck)

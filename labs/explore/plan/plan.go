@@ -18,8 +18,6 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
-	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -62,7 +60,7 @@ func wantsSpares(c history.Choice) bool { return c.All || len(c.Only) > 0 }
 // result of a crash, so its name selects that crash too.
 func selected(c history.Choice, names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool {
-		derived := func(only string) bool { return naming.DerivesFrom(only, name) }
+		derived := func(only string) bool { return DerivesFrom(only, name) }
 		return c.Selects(name) || slices.ContainsFunc(c.Only, derived)
 	})
 }
@@ -204,7 +202,7 @@ func inNewGroup(p *history.Profile, c history.Choice) []Fault {
 	if !p.Source.NewGroups {
 		return nil
 	}
-	failable, _ := choose.Writes(p, fault.FailWrite)
+	failable, _ := Writes(p, fault.FailWrite)
 	return applicable([]row{
 		{when: c.FailWrites && failable != nil, name: "a new group, error at its first write",
 			kind: fault.FailWrite, at: atFirstStep, newGroup: true},
@@ -240,7 +238,7 @@ func AtStartUp(rewrites []moment.Line) (faults []Fault) {
 		halt := before(moment.Place{Pattern: m.Pattern()}.Count(steps, i))
 		halt.Starting = true
 		f := labs.Injection{Fresh: true, Halt: halt}
-		naming.AppendStep(&f, "at start-up, before ", steps, i)
+		AppendStep(&f, "at start-up, before ", steps, i)
 		faults = append(faults, Fault{Injection: f})
 	}
 	return faults

@@ -6,7 +6,6 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -69,9 +68,9 @@ func Outages(p *history.Profile, server string) (faults []Fault) {
 	return faults
 }
 
-// afterRequestChecks is choose.AfterChecks for the handler of a request.
+// afterRequestChecks is AfterChecks for the handler of a request.
 func afterRequestChecks(p *history.Profile) (steps moment.Line, points []int) {
-	return choose.MayFollowChecks(p.One[:max(0, p.One.Index(moment.Answer))])
+	return MayFollowChecks(p.One[:max(0, p.One.Index(moment.Answer))])
 }
 
 // copies returns the faults in which a second copy of a request overtakes the first copy.

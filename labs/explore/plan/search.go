@@ -5,8 +5,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
-	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -22,7 +20,7 @@ func Search(p *history.Profile, c history.Choice, crash func(Fault) (string, err
 	if c.All {
 		halvings = len(p.One.Steps())
 	}
-	open, err := choose.Bisect(points, halvings, func(u int) (string, error) { return crash(crashAt(u)) })
+	open, err := Bisect(points, halvings, func(u int) (string, error) { return crash(crashAt(u)) })
 	return skipped + open, err
 }
 
@@ -46,11 +44,11 @@ func searched(p *history.Profile, c history.Choice) (crashAt func(int) Fault, co
 		if len(c.Only) == 0 {
 			return false
 		}
-		return selected(c, naming.Both("before ", steps, i))
+		return selected(c, Both("before ", steps, i))
 	}
-	ends, positions := choose.UnitEnds(steps, func(i int) bool { return c.All || named(i) })
-	points = choose.Distinct(ends, moment.Moment.TakesEffect)
-	points = append(points, slices.DeleteFunc(choose.TurningPoints(ends), func(u int) bool { return slices.Contains(points, u) })...)
+	ends, positions := UnitEnds(steps, func(i int) bool { return c.All || named(i) })
+	points = Distinct(ends, moment.Moment.TakesEffect)
+	points = append(points, slices.DeleteFunc(TurningPoints(ends), func(u int) bool { return slices.Contains(points, u) })...)
 	points, skipped = limit(c, points, timing.MostUnits)
 	for u, i := range positions {
 		if named(i) {
@@ -59,7 +57,7 @@ func searched(p *history.Profile, c history.Choice) (crashAt func(int) Fault, co
 	}
 	crashAt = func(u int) Fault {
 		f := at(labs.Injection{Name: "before "}, steps, positions[u])
-		f.Point, f.Covers = positions[u]+1, naming.Equivalents(labs.Injection{Name: "before "}, steps, positions[u])
+		f.Point, f.Covers = positions[u]+1, Equivalents(labs.Injection{Name: "before "}, steps, positions[u])
 		return f
 	}
 	return crashAt, len(ends), slices.Compact(slices.Sorted(slices.Values(points))), skipped
@@ -68,8 +66,8 @@ func searched(p *history.Profile, c history.Choice) (crashAt func(int) Fault, co
 // Occasional returns crashes around the work that only some of several messages cause.
 func Occasional(p *history.Profile, c history.Choice) (faults []Fault, skipped int) {
 	steps := p.Many.Steps()
-	ends, positions := choose.UnitEnds(steps, func(int) bool { return c.All })
-	points, skipped := limit(c, choose.Occasional(p.One, ends), timing.MostOccasional)
+	ends, positions := UnitEnds(steps, func(int) bool { return c.All })
+	points, skipped := limit(c, occasionalSteps(p.One, ends), timing.MostOccasional)
 	for n, u := range points {
 		points[n] = positions[u]
 	}
@@ -78,9 +76,9 @@ func Occasional(p *history.Profile, c history.Choice) (faults []Fault, skipped i
 
 // AtWrites returns faults of a kind at the turning points, for a single message and for a batch.
 func AtWrites(p *history.Profile, c history.Choice, kind *fault.Kind) (faults []Fault, skipped int) {
-	steps, points := choose.Writes(p, kind)
+	steps, points := Writes(p, kind)
 	if kind == fault.KillWorker && !wantsSpares(c) { // like any crash, this needs a single try for each unit
-		points = choose.Distinct(steps, moment.Moment.TakesEffect)
+		points = Distinct(steps, moment.Moment.TakesEffect)
 	}
 	points, skipped = limit(c, points, timing.MostPoints)
 	for _, i := range slices.Sorted(slices.Values(points)) {

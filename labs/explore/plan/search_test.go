@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -18,7 +17,7 @@ func logLines(n int) moment.Line {
 func TestAGapAmong300WritesCostsFiveCrashes(t *testing.T) {
 	t.Parallel()
 	steps := slices.Concat(logLines(170), moment.Line{{Verb: "create", Target: "seen/1"}, {Verb: "create", Target: "done/1"}}, logLines(128), moment.Line{{Verb: moment.Ack}})
-	if got, want := slices.Sorted(slices.Values(choose.TurningPoints(steps))), []int{0, 170, 171, 172, 300}; !slices.Equal(got, want) {
+	if got, want := slices.Sorted(slices.Values(TurningPoints(steps))), []int{0, 170, 171, 172, 300}; !slices.Equal(got, want) {
 		t.Errorf("the turning points are %v, want %v", got, want)
 	}
 }
@@ -30,7 +29,7 @@ func TestRareWritesComeBeforeTheLimit(t *testing.T) {
 		steps = append(steps, moment.Moment{Verb: "write", Target: "debug.log", Text: strings.Repeat("x", i+1)})
 	}
 	steps[150] = moment.Moment{Verb: "create", Target: "seen/1"}
-	points, skipped := limit(history.Choice{}, choose.TurningPoints(steps), timing.MostPoints)
+	points, skipped := limit(history.Choice{}, TurningPoints(steps), timing.MostPoints)
 	if !slices.Contains(points, 151) || skipped != 200-timing.MostPoints {
 		t.Errorf("tried %v, skipped %d", points, skipped)
 	}

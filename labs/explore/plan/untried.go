@@ -5,8 +5,6 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
-	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -22,14 +20,14 @@ func Untried(p *history.Profile, trials []history.Trial) (names []string) {
 		}
 	}
 	check := func(prefix string, steps moment.Line, points []int) {
-		for _, i := range choose.Certain(p, steps, points) {
-			if name := naming.Label(steps, i); !settled[prefix+name] && !slices.Contains(names, name) {
+		for _, i := range Certain(p, steps, points) {
+			if name := Label(steps, i); !settled[prefix+name] && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}
 	}
 	steps := p.One.Steps()
-	check("before ", steps, choose.Distinct(steps, moment.Moment.TakesEffect))
-	check(fault.FailWrite.AtWrites.Prefix, choose.Counted(choose.OwnWork(p), fault.FailWrite), choose.Fallible(p))
+	check("before ", steps, Distinct(steps, moment.Moment.TakesEffect))
+	check(fault.FailWrite.AtWrites.Prefix, Counted(OwnWork(p), fault.FailWrite), Fallible(p))
 	return slices.Clip(names[:min(len(names), timing.MostOfAKind)])
 }

@@ -10,8 +10,6 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/plan/internal/choose"
-	"github.com/mqlab/mqlab/labs/explore/plan/naming"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -32,7 +30,7 @@ func changes(l moment.Line) map[string]int {
 // framework keep their names, which hold no IDs: one that the batch lacks comes from a timer.
 func steady(p *history.Profile, l moment.Line) moment.Line {
 	inBatch, random := changes(p.Many), map[string]bool{}
-	raw := func(m moment.Moment) bool { return m.Operation == "" && choose.ChangesWork(p, m) }
+	raw := func(m moment.Moment) bool { return m.Operation == "" && ChangesWork(p, m) }
 	for _, m := range p.One.Steps() {
 		if raw(m) && inBatch[m.Aim()] == 0 {
 			random[m.Verb] = true
@@ -114,12 +112,12 @@ func around(m moment.Moment, first, last, messages int) (faults []Fault) {
 		halt := before(moment.Place{Pattern: m.Aim(), Nth: nth})
 		halt.Anew = true
 		f := labs.Injection{Messages: messages, Halt: halt}
-		naming.AppendStep(&f, "rare work, before ", line, nth-1)
+		AppendStep(&f, "rare work, before ", line, nth-1)
 		faults = append(faults, Fault{Injection: f, Spare: nth >= first+timing.FewAlike-1 && nth < last})
 	}
 	after := faults[len(faults)-1]
 	after.Name, after.Formerly = "", ""
-	naming.AppendStep(&after.Injection, "rare work, after ", line, last-1)
+	AppendStep(&after.Injection, "rare work, after ", line, last-1)
 	after.Halt = delayed(after.Halt, timing.NextStep)
 	return append(faults, after)
 }
@@ -149,12 +147,12 @@ func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery
 		if delivery := r.Line.Arrival(); delivery >= 0 {
 			r.Line = slices.Concat(r.Line[:delivery], steady(p, r.Line[delivery:]))
 		}
-		points := choose.Unusual(r.Line, r.Starting, leastOf(starts), maps.Clone(usual), units.Habitual(p.Habits))
+		points := Unusual(r.Line, r.Starting, leastOf(starts), maps.Clone(usual), units.Habitual(p.Habits))
 		if points == nil {
 			continue
 		}
 		// The probe shows a job that a queue's recovery has lost only if the work is still undone.
-		undone := p.Source.Jobs && r.Point <= choose.EndOfWork(p, p.One.Steps())+1
+		undone := p.Source.Jobs && r.Point <= EndOfWork(p, p.One.Steps())+1
 		course := fmt.Sprint(r.Line.Arrival() >= 0, undone) // tells two kinds of recovery apart
 		for _, i := range points {
 			course += "\n" + r.Line[i].Aim()
@@ -166,7 +164,7 @@ func SecondKills(p *history.Profile, starts []moment.Line, recoveries []Recovery
 		for _, i := range points {
 			f, place := r.Fault, moment.Place{Pattern: r.Line[i].Aim()}.Count(r.Line, i)
 			f.Then = before(place).Moment
-			naming.AppendStep(&f.Injection, naming.ThenBefore, r.Line, i)
+			AppendStep(&f.Injection, ThenBefore, r.Line, i)
 			faults = append(faults, f)
 		}
 	}

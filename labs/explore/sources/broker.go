@@ -14,8 +14,7 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/reuse"
-	"github.com/mqlab/mqlab/labs/internal/topology"
+	command "github.com/mqlab/mqlab/labs/sender"
 )
 
 // Config describes a source on a broker.
@@ -34,9 +33,9 @@ type Config struct {
 	// Guessed is called if the command for sending is led to the broker on a guess. It may be nil.
 	Guessed func(port uint16)
 	// Supplier knows the routes to the program. It may be nil.
-	Supplier *topology.Supplier
+	Supplier *Supplier
 	// Sends lets mqlab repeat what the command for sending has done in other runs. It requires a sandbox, and may be nil.
-	Sends *reuse.Memory
+	Sends *command.Replays
 }
 
 // OnBroker returns the form of source that suits a broker: a queue, a subscription, offsets,
@@ -44,7 +43,7 @@ type Config struct {
 func OnBroker(c Config) Source {
 	b := &broker{Config: c, dest: c.Scenario.DestinationOf("")}
 	if c.Supplier == nil {
-		b.Supplier = new(topology.Memory).Supplier(c.Scenario, c.Driver, b.address)
+		b.Supplier = new(Topology).Supplier(c.Scenario, c.Driver, b.address)
 	}
 	b.sender = &sender{Config: &b.Config, producers: map[string]brokers.Producer{}}
 	switch {

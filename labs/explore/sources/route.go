@@ -8,7 +8,6 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/topology"
 )
 
 // Lacked reports whether a new start of the program will find something that the last one has missed.
@@ -41,9 +40,9 @@ func (s *sender) routeToQueue(ctx context.Context, driver brokers.Exchanger, que
 		m.Route, m.Sample = message.Route{}, new(m.Sample.AfterDelay())
 		s.Supplier.Bypass(queue)
 	}
-	m.Route, err = topology.ToQueue(queue, m.Route, bindings)
+	m.Route, err = ToQueue(queue, m.Route, bindings)
 	_, serverNamed := message.OfAlias(queue)
-	unbound := m.Route.Exchange != "" && len(topology.From(m.Route.Exchange, bindings)) == 0
+	unbound := m.Route.Exchange != "" && len(From(m.Route.Exchange, bindings)) == 0
 	if unbound && !serverNamed {
 		err = s.Supplier.Bind(ctx, queue, m.Route)
 	}
@@ -76,7 +75,7 @@ func (s *sender) comesIndirectly(m brokers.Message, bindings []message.Route) bo
 	if len(bindings) == 0 && !delayed { // the program leaves its bindings to the broker's set-up
 		return false
 	}
-	return s.Supplier.Declared(m.Route.Exchange) && len(topology.From(m.Route.Exchange, bindings)) == 0
+	return s.Supplier.Declared(m.Route.Exchange) && len(From(m.Route.Exchange, bindings)) == 0
 }
 
 // explain tells a wrong route from a queue that has gone with its program.

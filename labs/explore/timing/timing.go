@@ -47,8 +47,6 @@ const (
 	// its messages. A start on a busy machine takes longer than the measured start.
 	healthyWork   = 5 * time.Second
 	healthyStarts = 3
-	// LongFault is what a budget reserves for a second instance or a malformed message, besides a start.
-	LongFault = slack * healthyWork
 	// LongWait is the time without progress after which the user learns what the engine waits for.
 	LongWait = healthyWork
 	// GuessAfter is how long a starting program may miss its broker, or read only other queues.

@@ -14,7 +14,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/agenda"
 	"github.com/mqlab/mqlab/labs/internal/run"
 )
 
@@ -55,7 +54,7 @@ func TestFailFastAwaitsTheSimplerFaults(t *testing.T) {
 		simpler := &entry{done: make(chan struct{})}
 		harder := &entry{previous: simpler}
 		harder.known.Setup.Choice.FailFast = true
-		r := runner{stop: stop, agenda: &agenda.Agenda{Setup: &harder.known.Setup}}
+		r := runner{stop: stop, agenda: &Agenda{Setup: &harder.known.Setup}}
 		var failed sync.WaitGroup
 		failed.Go(func() { r.afterFailure(ctx, harder) })
 		synctest.Wait()
@@ -78,7 +77,7 @@ func TestTimeLeftEndsWithTheBudget(t *testing.T) {
 	if left := r.progress(progress.Injecting, "").Left; left < 19*time.Minute {
 		t.Errorf("38 faults of 30s each have %s left", left)
 	}
-	r.test.Budget = agenda.NewBudget(timing.System{}, 3*time.Minute, 0)
+	r.test.Budget = NewBudget(timing.System{}, 3*time.Minute, 0)
 	if left := r.progress(progress.Injecting, "").Left; left > 3*time.Minute || left < 2*time.Minute {
 		t.Errorf("%s are left of a budget that ends in 3m", left)
 	}

@@ -23,7 +23,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/agenda"
 	"github.com/mqlab/mqlab/labs/internal/experiment/judge"
 	"github.com/mqlab/mqlab/labs/internal/run/runtest"
 	"github.com/mqlab/mqlab/labs/source"
@@ -198,7 +197,7 @@ func TestTheBudgetCutsTheFaultsOff(t *testing.T) {
 		runtest.StoreThenAck(p, id)
 	}
 	withProgram(t, slowAfterACrash, func(t *testing.T, f *fakeTest) {
-		f.Scenario.Timeout, f.Budget = source.Duration(budget), agenda.NewBudget(timing.System{}, budget, 0)
+		f.Scenario.Timeout, f.Budget = source.Duration(budget), NewBudget(timing.System{}, budget, 0)
 		began := time.Now()
 		h := f.history(t)
 		if took := time.Since(began); took > budget || !h.Course.Shortened || len(failures(h)) > 0 {

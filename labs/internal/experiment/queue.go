@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/agenda"
 	"github.com/mqlab/mqlab/labs/internal/experiment/judge"
 	"github.com/mqlab/mqlab/labs/internal/run"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
@@ -21,10 +20,10 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
-// queue takes the faults from the agenda, and hands them to the runner without waiting for them; see agenda.Way.
+// queue takes the faults from the agenda, and hands them to the runner without waiting for them; see Way.
 type queue struct {
 	test     *Test
-	agenda   *agenda.Agenda
+	agenda   *Agenda
 	runner   *runner
 	entries  []*entry
 	course   history.Course // what the agenda has left out
@@ -84,7 +83,7 @@ func notTried(f plan.Fault, why string) *trial { return &trial{Finding: judge.No
 
 func newQueue(t *Test) *queue {
 	q := &queue{test: t}
-	q.agenda = &agenda.Agenda{
+	q.agenda = &Agenda{
 		Way: q, Scenario: t.Scenario, Setup: &t.known.Setup, Profile: &t.known.Profile, Course: &q.course, Failed: t.Failed,
 	}
 	return q
@@ -109,7 +108,7 @@ func (q *queue) run(ctx context.Context) error {
 		return err
 	}
 	q.finished = true
-	if err := context.Cause(ctx); !errors.Is(err, agenda.ErrBudget) && !errors.Is(err, errFailFast) {
+	if err := context.Cause(ctx); !errors.Is(err, ErrBudget) && !errors.Is(err, errFailFast) {
 		return err
 	}
 	return nil
@@ -156,7 +155,7 @@ func (q *queue) Expect(faults []plan.Fault) {
 	q.runner.expect(faults)
 }
 
-func (q *queue) Begin(ctx context.Context, f plan.Fault, early bool) (agenda.Turn, error) {
+func (q *queue) Begin(ctx context.Context, f plan.Fault, early bool) (Turn, error) {
 	e := q.add(f)
 	e.early = early
 	for _, earlier := range q.entries {

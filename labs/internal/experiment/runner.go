@@ -8,14 +8,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/mqlab/mqlab/labs/internal/agenda"
-
 	"github.com/mqlab/mqlab/labs/evidence"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/record"
+	"github.com/mqlab/mqlab/labs/internal/run"
 )
 
 var errFailFast = errors.New(history.LeftOutByFailFast)
@@ -24,7 +22,7 @@ var errFailFast = errors.New(history.LeftOutByFailFast)
 // take a later one. A chain has a slot only while it runs, so no world stands idle while a fault waits for a reference.
 type runner struct {
 	test      *Test
-	agenda    *agenda.Agenda
+	agenda    *Agenda
 	stop      context.CancelCauseFunc
 	slots     chan struct{} // has a token for each chain that may begin
 	worlds    int           // see grow
@@ -43,7 +41,7 @@ type runner struct {
 	suspects  []*entry
 }
 
-func newRunner(t *Test, a *agenda.Agenda, stop context.CancelCauseFunc) *runner {
+func newRunner(t *Test, a *Agenda, stop context.CancelCauseFunc) *runner {
 	r := &runner{test: t, agenda: a, stop: stop, slots: make(chan struct{}, cap(t.pool.free)), worlds: t.pool.worlds, tally: tally{began: time.Now()}}
 	r.chains.test, r.chains.credit = t, map[fault.Hazard]int{}
 	for range r.worlds {
@@ -278,7 +276,7 @@ func (r *runner) end(ctx context.Context, e *entry, t *trial) {
 	if t.Trial.Stall != nil && (f.Fails() || t.Trial.FaultKind().Hazard.Condition() != "") {
 		r.stalled = append(r.stalled, t.Trial.FaultKind().Hazard)
 	}
-	draft, output := t.Trial, record.CloneOutput(t.Output) // the receiver hides the secrets in its copy
+	draft, output := t.Trial, run.CloneOutput(t.Output) // the receiver hides the secrets in its copy
 	draft.Comparison, draft.Timeline.Moments = nil, slices.Clone(draft.Timeline.Moments)
 	r.test.Progress(progress.Progress{Phase: progress.Injected, Number: len(r.tally.ended), Finding: f, Trial: &draft, Output: output})
 	if len(r.tally.running) > 0 {

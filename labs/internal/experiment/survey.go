@@ -10,7 +10,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/progress"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run"
-	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
@@ -131,7 +130,7 @@ func requireOneFilter(filters []string) error {
 	if len(filters) <= 1 {
 		return nil
 	}
-	return obstacle.Errorf("the members of the group subscribe with different filters (%s), so they can miss messages even without a fault; "+
+	return history.Obstaclef("the members of the group subscribe with different filters (%s), so they can miss messages even without a fault; "+
 		"let them all subscribe with the same tags, or give each filter its own group", strings.Join(filters, "; "))
 }
 

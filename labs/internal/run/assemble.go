@@ -12,8 +12,6 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
 	"github.com/mqlab/mqlab/labs/internal/run/probes"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
-	"github.com/mqlab/mqlab/labs/internal/run/record"
 	"github.com/mqlab/mqlab/labs/internal/run/request"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 	"github.com/mqlab/mqlab/labs/probe"
@@ -87,7 +85,7 @@ func (r *running) addEvidence() {
 	r.Prober.Use(r.Probes)
 	r.Done.Prober = r.Prober
 	r.Invariants = &probes.Invariants{Prober: r.Prober, Hide: r.Hide.Text}
-	r.Recorder = &record.Recorder{
+	r.Recorder = &Recorder{
 		Fence: e.Fence, Test: r.Test, Source: r.Source,
 		Setup: r.Setup, Profile: r.Profile, Course: r.Course, Ledger: r.Ledger, Hide: r.Hide, Prober: r.Prober, Invariants: r.Invariants,
 	}
@@ -120,7 +118,7 @@ func (r *running) addFaults() {
 	}
 	r.Profiler = &baseline.Profiler{
 		Patience: patience, Source: r.Source, Hide: r.Hide, Done: r.Done, Invariants: r.Invariants,
-		Trial: read.Trials(r.Ledger)[0], Background: r.known.Background,
+		Trial: ledger.Trials(r.Ledger)[0], Background: r.known.Background,
 		Profile: r.Profile, Course: r.Course, Progress: r.Progress, Clock: r.Clock, Loop: r.Loop, Ledger: r.Ledger,
 		Supervisor: r.Supervisor, Prober: r.Prober, Waiter: r.Waiter, Feeder: r.Feeder,
 	}

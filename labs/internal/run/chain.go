@@ -10,7 +10,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
@@ -37,7 +36,7 @@ func Chain(ctx context.Context, w World, k Knowledge, s Script, next Next) (Reco
 
 // seemsUnharmed is only a hint from the footprint and the probes. It saves the episodes that a comparison would reject.
 func (r *running) seemsUnharmed() bool {
-	t, leadIn := read.Current(r.Ledger), r.faultless().Messages
+	t, leadIn := ledger.Current(r.Ledger), r.faultless().Messages
 	if r.recording.End() == nil || t.Stall != nil || leadIn == nil {
 		return false
 	}

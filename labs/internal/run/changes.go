@@ -17,7 +17,6 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/compare"
 	"github.com/mqlab/mqlab/labs/internal/run/probes"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
@@ -95,7 +94,7 @@ func bodiesOf(r *ledger.Records) (bodies []string) {
 
 func addTraffic(o *compare.Changes, r *ledger.Records) {
 	messages := ledger.MessagesOf(r.Trials)
-	o.Numbers, o.Offsets = read.Numbers(messages), slices.Sorted(maps.Values(r.Contact.Offsets))
+	o.Numbers, o.Offsets = ledger.Numbers(messages), slices.Sorted(maps.Values(r.Contact.Offsets))
 	for _, m := range messages {
 		o.Attempts = max(o.Attempts, m.Deliveries, m.Call.Attempts)
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/internal/run/done/footprint"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
@@ -24,7 +23,7 @@ func (r *running) learnFootprint(ctx context.Context) error {
 	if !r.Profiler.GoesOn(err) {
 		return r.Profiler.Explain(ctx, err)
 	}
-	b.Numbers, b.Settled = read.Numbers(r.faultless().Messages), r.Done.Look(ctx, true)
+	b.Numbers, b.Settled = ledger.Numbers(r.faultless().Messages), r.Done.Look(ctx, true)
 	if b.Singles != nil {
 		r.Done.Learn(b)
 	}
@@ -88,7 +87,7 @@ func (r *running) follow(ctx context.Context, w timing.Window, eachChange bool) 
 	r.Feeder.AfterSeeds(nil)
 	r.Done.Follow(nil)
 	after := r.Done.Look(ctx, true)
-	single.Number, single.Looks = read.Last(r.faultless()).Number, append(single.Looks, after)
+	single.Number, single.Looks = ledger.Last(r.faultless()).Number, append(single.Looks, after)
 	return *single, err
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // An error is followed at once by a further message, whose ack may cover the failed one. That message can also overwrite
@@ -54,7 +53,7 @@ func (r *running) lookInInterim(ctx context.Context, m moment.Moment) {
 	r.Ledger.With(func(records *ledger.Records) {
 		if t := records.Current; beginsFurtherWork(t, r.Profile, m) {
 			now.trial, now.deliveries = t, t.Messages[t.Fed].Deliveries
-			numbers = read.Numbers(ledger.MessagesOf(records.Trials))
+			numbers = ledger.Numbers(ledger.MessagesOf(records.Trials))
 		}
 	})
 	if now.trial == nil {
@@ -78,7 +77,7 @@ func (r *running) interimOf(t *ledger.Trial) *InterimLook {
 	r.interim.Lock()
 	taken := r.interim.latest
 	r.interim.Unlock()
-	if taken.trial != t || read.Locked(r.Ledger, func() int { return t.Messages[t.Fed].Deliveries }) > taken.deliveries {
+	if taken.trial != t || ledger.Locked(r.Ledger, func() int { return t.Messages[t.Fed].Deliveries }) > taken.deliveries {
 		return nil
 	}
 	taken.trial = nil // a recording must not keep the ledger alive

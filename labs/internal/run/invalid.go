@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
-	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // requireValidMessage ends the survey of a program that has settled without any work, and has reported an exception. The
@@ -20,5 +20,5 @@ func (r *running) requireValidMessage(ctx context.Context) error {
 	if isIncomplete || hasWork {
 		return ctx.Err()
 	}
-	return obstacle.Errorf("the message changes nothing, and the program reports %q; check the message and --ignore, or create its rows with --seed", exception)
+	return history.Obstaclef("the message changes nothing, and the program reports %q; check the message and --ignore, or create its rows with --seed", exception)
 }

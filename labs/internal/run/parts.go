@@ -25,7 +25,6 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
 	"github.com/mqlab/mqlab/labs/internal/run/output"
 	"github.com/mqlab/mqlab/labs/internal/run/probes"
-	"github.com/mqlab/mqlab/labs/internal/run/record"
 	"github.com/mqlab/mqlab/labs/internal/run/request"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 	"github.com/mqlab/mqlab/labs/probe"
@@ -49,7 +48,7 @@ type running struct {
 	Prober     *probes.Prober
 	Done       *done.Tracker
 	Invariants *probes.Invariants
-	Recorder   *record.Recorder
+	Recorder   *Recorder
 	client     *request.Client
 	Waiter     *wait.Waiter
 	Feeder     *feed.Feeder

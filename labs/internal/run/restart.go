@@ -12,7 +12,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/compare"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 	"github.com/mqlab/mqlab/labs/internal/store"
 	"github.com/mqlab/mqlab/labs/probe"
@@ -81,7 +80,7 @@ func (r *running) tryNewInstance(ctx context.Context, t *ledger.Trial) error {
 			return err
 		}
 	}
-	r.Done.Confirm(ctx, read.Last(t))
+	r.Done.Confirm(ctx, ledger.Last(t))
 	return nil
 }
 

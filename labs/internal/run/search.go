@@ -10,7 +10,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/internal/run/inject"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // This file has what the crashes of the search tell about further faults.
@@ -43,7 +42,7 @@ func (r *running) Searched() (s Searched) {
 }
 
 func (r *running) recoveryOf(t *ledger.Trial, next *ledger.Instance) plan.Recovery {
-	followUps := read.Numbers(t.Messages[t.Fed+1:])
+	followUps := ledger.Numbers(t.Messages[t.Fed+1:])
 	line := slices.DeleteFunc(units.Without(t.Recovery, followUps), func(m moment.Moment) bool { return m.Instance != next.ID })
 	return plan.Recovery{
 		Fault:    plan.Fault{Injection: t.Fault, WarmUp: t.Fault.Halt.Nth > 1 || t.Fault.Halt.Size > 0},
@@ -56,7 +55,7 @@ func (r *running) recoveryOf(t *ledger.Trial, next *ledger.Instance) plan.Recove
 // Class describes the result of a crash: the probes right after the crash and after the
 // recovery, and the files and servers that the next instance changed for the redelivery.
 func (r *running) Class(result inject.Result) string {
-	return read.Locked(r.Ledger, func() string {
+	return ledger.Locked(r.Ledger, func() string {
 		t := result.Trial
 		if !t.Struck() {
 			return ""

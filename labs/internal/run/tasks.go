@@ -8,7 +8,6 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
@@ -57,7 +56,7 @@ func (r *running) survey(ctx context.Context) error {
 // requirePrivateQueue refuses a job queue that no run could restore, and whose leases no skipped time would end.
 func (r *running) requirePrivateQueue() error {
 	if server := r.Profile.Jobs.Server; server != "" && r.isReached(server) {
-		return obstacle.Errorf("the job queue is on %s, a server of --reach; %s", server, labs.PrivateQueueAdvice)
+		return history.Obstaclef("the job queue is on %s, a server of --reach; %s", server, labs.PrivateQueueAdvice)
 	}
 	return nil
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/compare"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
@@ -42,7 +41,7 @@ type writer struct {
 // noteUpkeep takes each request of the program.
 func (r *running) noteUpkeep(i *ledger.Instance, m moment.Moment, ops []operation.Operation) {
 	if m.Redis && r.Profile.Source.Jobs {
-		by := writer{instance: i.ID, pid: cmp.Or(m.Worker, i.Process.PID()), idle: !read.Locked(r.Ledger, i.InHand)}
+		by := writer{instance: i.ID, pid: cmp.Or(m.Worker, i.Process.PID()), idle: !ledger.Locked(r.Ledger, i.InHand)}
 		r.upkeep.note(by, m, ops)
 	}
 }

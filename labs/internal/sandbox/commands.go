@@ -16,13 +16,12 @@ import (
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/servers"
 )
 
 // command is a server of --server that is no database.
 type command struct {
 	text       string
-	group      servers.Group
+	group      serverGroup
 	keepsFiles atomic.Bool // it has written a file that may hold its data
 }
 

@@ -21,7 +21,7 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/caller"
+	"github.com/mqlab/mqlab/labs/internal/run/request"
 	"github.com/mqlab/mqlab/labs/sender"
 )
 
@@ -149,9 +149,9 @@ func TestRequestsStayInside(t *testing.T) {
 	w := openWorld(t, configOf(labs.Test{Setup: "/usr/bin/python3 -um http.server --bind " + strings.Replace(ours, ":", " ", 1) + " >out & until grep -s Serving out; do sleep 0.05; done"}))
 	for _, form := range []string{"GET http://%s/", "curl -f --noproxy '*' http://%s/"} {
 		for address, works := range map[string]bool{ours: true, theirs: false} {
-			request := fmt.Sprintf(form, address)
-			if err := caller.Call(t.Context(), labs.Fixture{Request: request}, nil, fencedGuide{fence: w.Fence}); (err == nil) != works || connections.Load() > 0 {
-				t.Errorf("%s: got %v and %d connections", request, err, connections.Load())
+			text := fmt.Sprintf(form, address)
+			if err := request.Call(t.Context(), labs.Fixture{Request: text}, nil, fencedGuide{fence: w.Fence}); (err == nil) != works || connections.Load() > 0 {
+				t.Errorf("%s: got %v and %d connections", text, err, connections.Load())
 			}
 		}
 	}
@@ -192,7 +192,7 @@ func TestProgramDoesNotShareItsPortWithTheUsersInstance(t *testing.T) {
 			t.Errorf("the fence should open %s, and not %s", ours, theirs)
 		}
 		for _, client := range []string{"GET ", "curl -f --noproxy '*' "} {
-			must(t, caller.Call(t.Context(), labs.Fixture{Request: client + "http://" + theirs + "/"}, nil, fencedGuide{w.Fence, port}))
+			must(t, request.Call(t.Context(), labs.Fixture{Request: client + "http://" + theirs + "/"}, nil, fencedGuide{w.Fence, port}))
 		}
 	case <-p.Done():
 		t.Error("the program has got no port")

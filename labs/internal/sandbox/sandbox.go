@@ -37,10 +37,8 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/sandbox/database"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/files"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/network"
-	"github.com/mqlab/mqlab/labs/internal/sandbox/quickstart"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
 	"github.com/mqlab/mqlab/labs/probe"
-	"github.com/mqlab/mqlab/labs/servers"
 )
 
 // Config describes a sandbox.
@@ -52,7 +50,7 @@ type Config struct {
 	// Brokers may be nil. The caller then passes a broker to Connect, and snapshots leave it out.
 	Brokers *Brokers
 	// Caches shorten the starts of the programs, and may be nil. The caller closes them.
-	Caches *quickstart.Caches
+	Caches *Caches
 	// MovesPorts gives a program free ports instead of those that it asks for, because it also runs in other sandboxes.
 	MovesPorts bool
 	// Note gets each line for the user once, from any goroutine. It may be nil.
@@ -77,7 +75,7 @@ type Sandbox struct {
 
 	commands  []*command
 	starting  atomic.Pointer[command]
-	setup     servers.Group
+	setup     serverGroup
 	filled    bool // the set-up has connected to one of the commands
 	launchers []*launch.Launcher
 	env       []string

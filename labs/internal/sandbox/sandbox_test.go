@@ -17,10 +17,10 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/internal/tempdir"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/child"
 	"github.com/mqlab/mqlab/labs/internal/sandbox/files"
 	"github.com/mqlab/mqlab/labs/internal/store"
 	"github.com/mqlab/mqlab/labs/probe"
@@ -217,7 +217,7 @@ func TestWithoutRoot(t *testing.T) {
 	t.Cleanup(func() { must(t, remove()) })
 	self, err := os.Executable()
 	must(t, errors.Join(err, os.Chown(dir, nobody, nobody)))
-	shell(t, "install "+child.Quote(self, dir+"/test"))
+	shell(t, "install "+launch.Quote(self, dir+"/test"))
 	c := exec.CommandContext(t.Context(), dir+"/test", "-test.v", "-test.run", "TestFiles|TestNetworkIsClosed|TestEmptyServer/(postgres|redis)")
 	c.Dir, c.Env = dir, []string{"PATH=/usr/bin:/bin", "HOME=" + dir}
 	c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}

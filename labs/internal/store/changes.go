@@ -12,7 +12,7 @@ import (
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/store/login"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 // mostValues bounds the values that are remembered from the latest requests.
@@ -45,7 +45,7 @@ func changesData(o operation.Operation) bool {
 }
 
 func (c *changes) note(o operation.Operation) {
-	c.kind = cmp.Or(c.kind, login.KindOf(o.Protocol))
+	c.kind = cmp.Or(c.kind, connect.KindOf(o.Protocol))
 	c.opaque = c.opaque || o.Text == "" || o.Opaque()
 	var names []string
 	switch o.Protocol {

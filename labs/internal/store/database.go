@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/internal/dotenv"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
-	"github.com/mqlab/mqlab/labs/internal/store/login"
 )
 
 // readTimeout limits the reading of a single database.
@@ -40,7 +39,7 @@ type database struct {
 	place
 	name    string
 	changes *changes
-	login   login.Login
+	login   connect.Credentials
 	reader  reader     // nil until the login has worked
 	probe   labs.Probe // with which the login has worked
 	probed  []string   // the databases that probes read on the server
@@ -53,7 +52,7 @@ func (d *database) isAt(at place) bool { return at == place{d.target, d.login.Da
 func (d *database) read(ctx context.Context, c Config, thorough bool) (r result) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	final := connect.Refused(d.failure) || errors.Is(d.failure, errors.ErrUnsupported) || errors.Is(d.failure, login.ErrAmbiguous)
+	final := connect.Refused(d.failure) || errors.Is(d.failure, errors.ErrUnsupported) || errors.Is(d.failure, connect.ErrAmbiguous)
 	slow := errors.Is(d.failure, context.DeadlineExceeded)
 	if d.reader == nil && !final && (thorough || !slow) {
 		d.failure = d.logIn(ctx, c)
@@ -91,7 +90,7 @@ func (d *database) logIn(ctx context.Context, c Config) error {
 	}
 	own := d.login
 	own.Password = cmp.Or(own.Password, connect.LoginOf(ctx).PasswordOf(own.Kind, own.User))
-	ways, err := login.Variables(append(dotenv.Read(), c.Env...)).Find(ctx, d.target, own, c.Probes)
+	ways, err := connect.Variables(append(dotenv.Read(), c.Env...)).Find(ctx, d.target, own, c.Probes)
 	if err != nil {
 		return err
 	}
@@ -106,7 +105,7 @@ func (d *database) logIn(ctx context.Context, c Config) error {
 			}
 			tried[p] = true
 			if d.reader, err = open(ctx, p); err == nil {
-				d.probe, d.login.Database, d.probed = p, databaseOf(p), login.Probed(ctx, c.Probes, d.target)
+				d.probe, d.login.Database, d.probed = p, databaseOf(p), connect.Probed(ctx, c.Probes, d.target)
 				return nil
 			} else if !connect.Refused(err) {
 				break

@@ -6,7 +6,7 @@ import (
 
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/store/login"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 // Locate returns a probe that can log in to the database of an operation. Note must have seen the program's login.
@@ -15,7 +15,7 @@ func (s *Stores) Locate(ctx context.Context, server string, op operation.Operati
 	s.noting.Lock()
 	l := s.logins[place{target: server}].With(s.logins[at])
 	s.noting.Unlock()
-	l.Kind, l.Database = cmp.Or(login.KindOf(op.Protocol), l.Kind), cmp.Or(at.database, l.Database)
+	l.Kind, l.Database = cmp.Or(connect.KindOf(op.Protocol), l.Kind), cmp.Or(at.database, l.Database)
 	d := &database{place: at, login: l}
 	if d.logIn(ctx, s.config) != nil {
 		return labs.Probe{}, false

@@ -14,7 +14,6 @@ import (
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
-	"github.com/mqlab/mqlab/labs/internal/store/login"
 )
 
 // Config describes a test.
@@ -29,10 +28,10 @@ type Config struct {
 type Stores struct {
 	config Config
 
-	noting  sync.Mutex            // is never held during a read
-	logins  map[place]login.Login // by database, and by server alone
-	news    map[place]*changes    // since the latest Read
-	written map[string]bool       // the files since the latest Read, and whether a write has mentioned a message
+	noting  sync.Mutex                    // is never held during a read
+	logins  map[place]connect.Credentials // by database, and by server alone
+	news    map[place]*changes            // since the latest Read
+	written map[string]bool               // the files since the latest Read, and whether a write has mentioned a message
 
 	reading   sync.Mutex
 	databases map[place]*database
@@ -50,7 +49,7 @@ func New(c Config) *Stores {
 		c.Mentions = func(string) bool { return false }
 	}
 	return &Stores{
-		config: c, logins: map[place]login.Login{}, news: map[place]*changes{}, written: map[string]bool{},
+		config: c, logins: map[place]connect.Credentials{}, news: map[place]*changes{}, written: map[string]bool{},
 		databases: map[place]*database{}, firsts: map[string]place{}, followed: map[string][]string{},
 		files: files{mentions: c.Mentions, known: map[string]*file{}},
 	}
@@ -79,7 +78,7 @@ func (s *Stores) noteLogin(target string, data []byte, ops []operation.Operation
 	if len(ops) > 0 && ops[0].Effect != operation.Upkeep && ops[0].Protocol != operation.Redis { // AUTH may lead a pipeline
 		return
 	}
-	if l := login.Of(data); l.Kind != "" {
+	if l := connect.CredentialsOf(data); l.Kind != "" {
 		for _, at := range []place{{target, ""}, {target, l.Database}} {
 			s.logins[at] = s.logins[at].With(l)
 		}
@@ -89,7 +88,7 @@ func (s *Stores) noteLogin(target string, data []byte, ops []operation.Operation
 func (s *Stores) noteChanges(target string, ops []operation.Operation) {
 	for _, o := range ops {
 		if o.Protocol == operation.HTTP || o.Protocol == operation.HTTP2 || o.Protocol == operation.SMTP {
-			s.logins[place{target: target}] = login.Login{Kind: labs.ProbeHTTP}
+			s.logins[place{target: target}] = connect.Credentials{Kind: labs.ProbeHTTP}
 		} else if at := (place{target, cmp.Or(o.Database, o.Schema)}); changesData(o) {
 			s.news[at] = cmp.Or(s.news[at], newChanges())
 			s.news[at].note(o)

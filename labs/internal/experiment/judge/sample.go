@@ -8,7 +8,6 @@ import (
 	"github.com/mqlab/mqlab/internal/units"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run"
-	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
 )
 
 // noStores is the place to ignore for a program that stores nothing.
@@ -37,9 +36,9 @@ func (j *Judge) requireNewSample(reference Reference) error {
 	switch {
 	case slices.ContainsFunc(work, stored):
 	case ignored != "":
-		return obstacle.Errorf("sample %d was skipped as a duplicate: %s has its row already; %s", n, ignored, cure)
+		return history.Obstaclef("sample %d was skipped as a duplicate: %s has its row already; %s", n, ignored, cure)
 	case work == nil, slices.ContainsFunc(h.State.Compared, stored):
-		return obstacle.Errorf("sample %d changes nothing in the stores%s. If the copied data has seen it, it was skipped as a duplicate; %s",
+		return history.Obstaclef("sample %d changes nothing in the stores%s. If the copied data has seen it, it was skipped as a duplicate; %s",
 			n, lastQuestion(h.Profile.One), cure)
 	case !j.test().Exempts(noStores):
 		why := "the samples lead only to events, as they would if the copied data had seen them"

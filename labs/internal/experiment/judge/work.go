@@ -9,7 +9,6 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run"
-	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
 	"github.com/mqlab/mqlab/labs/internal/run/output"
 )
 
@@ -21,11 +20,11 @@ func requireWork(h *history.History) error {
 		return nil
 	}
 	if gaps := h.State.Gaps; len(gaps) > 0 {
-		return obstacle.Errorf("mqlab cannot compare %s: %s; add a --probe that lists the finished work", gaps[0].Place, gaps[0].Why)
+		return history.Obstaclef("mqlab cannot compare %s: %s; add a --probe that lists the finished work", gaps[0].Place, gaps[0].Why)
 	}
 	events := h.Messages[0].Published
 	if len(events) > 0 && !slices.ContainsFunc(events, func(p history.Publication) bool { return !p.Contains }) {
-		return obstacle.Errorf("the program only passes its messages on to %s; if that is its work, add --probe sent", events[0].To)
+		return history.Obstaclef("the program only passes its messages on to %s; if that is its work, add --probe sent", events[0].To)
 	}
 	if len(h.State.Compared) > 0 {
 		h.State.OnlyEvents = true
@@ -33,9 +32,9 @@ func requireWork(h *history.History) error {
 	}
 	question := lastQuestion(h.Profile.One)
 	if log := skippedLog(h.Profile.One); log != "" && question == "" {
-		return obstacle.Errorf("the message changes only %s, which mqlab takes for a log; if that is the work, read it with --probe, and otherwise check the message", log)
+		return history.Obstaclef("the message changes only %s, which mqlab takes for a log; if that is the work, read it with --probe, and otherwise check the message", log)
 	}
-	return obstacle.Errorf("the message changes nothing%s; check the message and --ignore, or create its rows with --seed", question)
+	return history.Obstaclef("the message changes nothing%s; check the message and --ignore, or create its rows with --seed", question)
 }
 
 // skippedLog names a file that has received the message, and that is exempt only because of its name.

@@ -14,7 +14,6 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // Background is what the program does without a message.
@@ -65,7 +64,7 @@ func (p *Profiler) learnTimers(ctx context.Context, l moment.Line) {
 		return inOne[units.Kind(m)] > 0 && inBatch[units.Kind(m)] >= timing.Several
 	})
 	latest := p.Supervisor.Latest()
-	age := read.Locked(p.Ledger, func() time.Duration { return p.Clock.Since(latest.Started) + latest.Nudged })
+	age := ledger.Locked(p.Ledger, func() time.Duration { return p.Clock.Since(latest.Started) + latest.Nudged })
 	p.watch(ctx, irregular, timing.TimerWatch(age))
 }
 

@@ -6,8 +6,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
-	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
+	"github.com/mqlab/mqlab/labs/history"
 )
 
 // requireEffect ends a test whose first message has done nothing but get an error from a database. Further messages
@@ -19,7 +18,7 @@ func requireEffect(first moment.Line) error {
 	}
 	for _, m := range slices.Backward(first) {
 		if m.Failed {
-			return obstacle.Errorf("the first message has changed nothing, and %s has refused %q", m.Target, cmp.Or(m.Operation, m.Label()))
+			return history.Obstaclef("the first message has changed nothing, and %s has refused %q", m.Target, cmp.Or(m.Operation, m.Label()))
 		}
 	}
 	return nil
@@ -35,9 +34,9 @@ func hasEffect(m moment.Moment) bool {
 
 // RequireFinishedAttempt keeps the remains of a failed attempt, such as a marker, from becoming the only measure of the work.
 func (p *Profiler) RequireFinishedAttempt() error {
-	if read.Any(p.Ledger, read.Trials(p.Ledger)[0].Messages, func(m *ledger.Message) bool { return !m.Aborted() }) {
+	if ledger.Any(p.Ledger, ledger.Trials(p.Ledger)[0].Messages, func(m *ledger.Message) bool { return !m.Aborted() }) {
 		return nil
 	}
-	return obstacle.Errorf("every message was rejected or redelivered after the program had begun to write, so its work may be unfinished; " +
+	return history.Obstaclef("every message was rejected or redelivered after the program had begun to write, so its work may be unfinished; " +
 		"check --message and the program's errors, or add a --probe that lists the finished work")
 }

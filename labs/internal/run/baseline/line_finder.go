@@ -21,8 +21,6 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/feed"
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
-	"github.com/mqlab/mqlab/labs/internal/run/sourcelines"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
@@ -106,7 +104,7 @@ func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []histor
 	l.over.Store(true)
 	l.Libraries = reader.Libraries()
 	l.Supervisor.Terminate(limited, l.Supervisor.Latest())
-	return Quote(ctx, sourcelines.Unwrap(path, found), sourcelines.Tree{Roots: code, Hide: l.Ledger.Hide}), whyNone
+	return Quote(ctx, Unwrap(path, found), Tree{Roots: code, Hide: l.Ledger.Hide}), whyNone
 }
 
 func (l *LineFinder) phase() stacks.Phase {
@@ -139,10 +137,10 @@ func (l *LineFinder) sample(ctx context.Context, path moment.Line) (found []hist
 		if l.Feeder.Feed(ctx, t, 1, w) != nil || t.Stall != nil {
 			return found, "the program did not finish a message in the extra run that finds them"
 		}
-		line := read.Locked(l.Ledger, func() moment.Line { return slices.Clone(t.Line) })
+		line := ledger.Locked(l.Ledger, func() moment.Line { return slices.Clone(t.Line) })
 		nameOriginals(ctx, line)
 		l.Samples = append(l.Samples, units.Order(units.Attribute(line, l.Profile.Habits)))
-		found, sure = sourcelines.Match(path, l.Samples)
+		found, sure = Match(path, l.Samples)
 	}
 	return found, "mqlab follows the writes of Go, Java, Python, Ruby and Node, except those of a native driver such as Prisma's; " +
 		"if it has taken your code for a library, name your folder or package with --code"
@@ -161,11 +159,11 @@ func nameOriginals(ctx context.Context, line moment.Line) {
 }
 
 // Quote adds the source code that the working directory has, and drops the frames of generated code.
-func Quote(ctx context.Context, found []history.Site, tree sourcelines.Tree) []history.Site {
+func Quote(ctx context.Context, found []history.Site, tree Tree) []history.Site {
 	dir, err := syscall.Getwd()
 	if err == nil && tree.Hide != nil {
 		tree.Dir = dir
 		tree.Quote(ctx, found)
 	}
-	return sourcelines.Trim(found)
+	return Trim(found)
 }

@@ -23,7 +23,6 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/feed"
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
-	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
 	"github.com/mqlab/mqlab/labs/internal/run/output"
 	"github.com/mqlab/mqlab/labs/internal/run/probes"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
@@ -120,7 +119,7 @@ func (p *Profiler) Explain(ctx context.Context, err error) error {
 		return p.Hide.Errors(r.Instances[max(0, len(r.Instances)-timing.RecentStarts):])
 	})
 	if all != nil {
-		return obstacle.Errorf("%w; the program's last error: %s", err, all[len(all)-1])
+		return history.Obstaclef("%w; the program's last error: %s", err, all[len(all)-1])
 	}
 	return history.Obstacle{Err: err}
 }
@@ -216,30 +215,4 @@ func (p *Profiler) Refused() error {
 		return fmt.Errorf("%w: %s", errRequest, why)
 	}
 	return nil
-}
-
-// ObserveAgain records the lines of an instance that has recovered, like the instances that the
-// search will crash. By now the program has created its files, and a slow outbox has shown itself.
-func (p *Profiler) ObserveAgain(ctx context.Context) error {
-	w := timing.Armed(p.Profile)
-	if p.addEvents() {
-		w.Missing = p.Patience
-	} else if p.Prober.Done(p.Trial) { // work that comes later than at first must still be a part of the line
-		w.Missing = max(w.Missing, timing.Baseline(p.Profile, p.Patience).Missing)
-	}
-	if err := p.WarmUp(ctx, w); !p.GoesOn(err) {
-		return err
-	}
-	w.Least = 0 // the lines must show the real pauses
-	observe := p.observe
-	if p.Profile.Source.Jobs { // a batch of jobs always goes to a new instance
-		observe = p.ObserveOne
-	}
-	err := observe(ctx, w)
-	if p.GoesOn(err) {
-		p.learnTimers(ctx, slices.Concat(p.Profile.One, p.Profile.Many))
-		p.learnPolls(ctx)
-	}
-	p.Attribute()
-	return p.Explain(ctx, err)
 }

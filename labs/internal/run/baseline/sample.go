@@ -10,7 +10,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // WarmUp sends a message without a fault, because the first message of an instance is not typical.
@@ -85,7 +84,7 @@ func (p *Profiler) measureLags(r *ledger.Records) {
 	}
 	last := slices.MaxFunc(messages, func(a, b *ledger.Message) int { return a.Settled.Compare(b.Settled) })
 	arrived := last.Deliveries > 0 || last.Call.Answered
-	if arrived && read.Last(p.Trial).Owed == 0 {
+	if arrived && ledger.Last(p.Trial).Owed == 0 {
 		p.Profile.Lag = max(p.Profile.Lag, r.Moved.Sub(last.Settled), last.Away)
 	}
 }

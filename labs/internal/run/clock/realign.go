@@ -4,12 +4,11 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // Realign puts the next instances on the real clock, if a change was averted or if that is the safer clock.
 func (c *Clock) Realign() {
-	clocks := read.Clocks(c.Ledger)
+	clocks := ledger.ClocksOf(c.Ledger)
 	switch {
 	case clocks.Averted != c.Course.Averted:
 		c.Course.Averted = clocks.Averted
@@ -42,7 +41,7 @@ func (c *Clock) StayAhead() { c.staysAhead, c.setback = true, 0 }
 // if it uses the clock of one of the user's servers. Otherwise it stays ahead, like mqlab's own servers.
 func (c *Clock) returns() bool {
 	f := c.Facts()
-	if f.Worker || c.staysAhead || !read.Clocks(c.Ledger).Skewed {
+	if f.Worker || c.staysAhead || !ledger.ClocksOf(c.Ledger).Skewed {
 		return false
 	}
 	return f.Expiring || f.Opaque || c.Profile.Source.ChecksTime

@@ -16,7 +16,6 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/done/footprint"
 	"github.com/mqlab/mqlab/labs/internal/run/probes"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
@@ -54,8 +53,8 @@ func (c *Tracker) Look(ctx context.Context, thorough bool) footprint.Snapshot {
 	if c.usual == nil {
 		return now
 	}
-	trials := read.Trials(c.Ledger)
-	c.usual.Age(now, read.Numbers(trials[0].Messages), c.mayHaveAged(earlier, before))
+	trials := ledger.Trials(c.Ledger)
+	c.usual.Age(now, ledger.Numbers(trials[0].Messages), c.mayHaveAged(earlier, before))
 	for _, m := range ledger.MessagesOf(trials) {
 		c.results[m.Number] = c.usual.Compare(now, m.Number)
 	}
@@ -74,7 +73,7 @@ func (c *Tracker) mayHaveAged(earlier probes.Epoch, before footprint.Snapshot) b
 	if c.Prober.Retention.Wiped(c.at.Ahead, c.usual.Rows(before, latest), c.usual.Rows(c.now, latest)) {
 		return false
 	}
-	return c.at.Strike == earlier.Strike && !read.Recovering(c.Ledger)
+	return c.at.Strike == earlier.Strike && !ledger.Recovering(c.Ledger)
 }
 
 // HasStores reports whether the program has changed a database or a file.
@@ -128,7 +127,7 @@ func (c *Tracker) times(r *ledger.Records) history.Counts {
 
 // WorksOn reports whether a server holds work that counts.
 func (c *Tracker) WorksOn(server string) bool {
-	first := read.Trials(c.Ledger)[0].Messages[0]
+	first := ledger.Trials(c.Ledger)[0].Messages[0]
 	return slices.ContainsFunc(c.now.Places(first.Number), func(p footprint.TableID) bool { return p.Store == server && !c.Exempt(p, "") })
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/mqlab/mqlab/internal/operation"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/internal/run/done/footprint"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/store"
 )
 
@@ -22,7 +21,7 @@ func (c *Tracker) AwaitsRealTime(ctx context.Context, trials []*ledger.Trial, po
 		timersUntried := r.Clocks.Averted != "" && c.Profile.Process.Queries
 		var usual []footprint.TableID
 		if faultless := r.Trials[0]; len(faultless.Messages) > 0 {
-			usual = c.Latest().Places(read.Last(faultless).Number)
+			usual = c.Latest().Places(ledger.Last(faultless).Number)
 		}
 		for _, m := range ledger.MessagesOf(trials) {
 			m.Awaits = ""

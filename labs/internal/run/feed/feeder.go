@@ -17,7 +17,6 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
 	"github.com/mqlab/mqlab/labs/internal/run/probes"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/request"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
@@ -46,7 +45,6 @@ type Feeder struct {
 	failure  string // why a fault has made the latest call to the worker's API fail
 	seeded   func()
 	unseeded bool
-	oneLane  bool
 	parts    int // see LimitParts
 }
 
@@ -66,9 +64,6 @@ func (f *Feeder) AfterSeeds(seeded func()) { f.seeded = seeded }
 
 // LimitParts ends each further life cycle after some of its messages. 0 is no limit.
 func (f *Feeder) LimitParts(parts int) { f.parts = parts }
-
-// UseOneLane sends all further messages to the first partition.
-func (f *Feeder) UseOneLane() { f.oneLane = true }
 
 // ChoosesLanes reports whether mqlab picks the partitions. The user's command and a service pick them themselves.
 func (f *Feeder) ChoosesLanes() bool { return f.Scenario.Send+f.Scenario.Request() == "" }
@@ -110,7 +105,7 @@ func (f *Feeder) Feed(ctx context.Context, t *ledger.Trial, count int, w timing.
 	if err := f.Finish(ctx, t, w); err != nil {
 		return err
 	}
-	if read.Struck(f.Ledger, t) && t.FaultKind().Interrupts() {
+	if ledger.Struck(f.Ledger, t) && t.FaultKind().Interrupts() {
 		return f.flush(ctx, t.Messages...)
 	}
 	return nil
@@ -129,11 +124,11 @@ func (f *Feeder) takeTurns(t *ledger.Trial, count int) bool {
 func (f *Feeder) sendRest(ctx context.Context, t *ledger.Trial, count int) error {
 	for range count {
 		if t.Fault.Every > 0 {
-			f.Loop.Until(ctx, "steady traffic", t.Fault.Every.Std(), func() bool { return read.Struck(f.Ledger, t) })
+			f.Loop.Until(ctx, "steady traffic", t.Fault.Every.Std(), func() bool { return ledger.Struck(f.Ledger, t) })
 		} else if err := f.Finish(ctx, t, timing.Window{Prompt: true}); err != nil {
 			return err
 		}
-		if failed := t.Stall != nil || f.Refusal(t) != ""; failed || read.Struck(f.Ledger, t) {
+		if failed := t.Stall != nil || f.Refusal(t) != ""; failed || ledger.Struck(f.Ledger, t) {
 			return nil
 		}
 		if err := f.Send(ctx, t, 0); err != nil {
@@ -200,7 +195,7 @@ func (f *Feeder) Request(ctx context.Context, t *ledger.Trial) (failure string, 
 	if err := f.Finish(ctx, t, timing.Window{Prompt: true}); err != nil || t.Stall != nil {
 		return "", err
 	}
-	if call := read.Locked(f.Ledger, func() history.Call { return read.Last(t).Call }); !call.Answered {
+	if call := ledger.Locked(f.Ledger, func() history.Call { return ledger.Last(t).Call }); !call.Answered {
 		return call.Failure, nil
 	}
 	return "", nil

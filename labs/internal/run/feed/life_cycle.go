@@ -11,8 +11,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // As a rule, the next message of a life cycle follows when the program has come to rest, so that mqlab reorders
@@ -82,7 +80,7 @@ func (f *Feeder) SendNext(ctx context.Context, m *ledger.Message) error {
 		return f.Profile.Source.Is(to) || ledger.Read(f.Ledger, func(r *ledger.Records) bool { return r.Contact.Reads[to] })
 	}
 	if !f.Loop.Until(ctx, forStart, timing.Misled(f.Patience), subscribed) {
-		return cmp.Or(ctx.Err(), obstacle.Errorf("the program has not subscribed to %s, to which message %d of the life cycle goes", to, part+1))
+		return cmp.Or(ctx.Err(), history.Obstaclef("the program has not subscribed to %s, to which message %d of the life cycle goes", to, part+1))
 	}
 	f.Ledger.With(func(r *ledger.Records) { r.Proceed(m, part, f.SentWord, to) })
 	return f.dispatch(ctx, m, sources.Parcel{Fixture: m.Parts[part], Lane: m.Parcel.Lane})
@@ -91,7 +89,7 @@ func (f *Feeder) SendNext(ctx context.Context, m *ledger.Message) error {
 // flush sends the parts that the transport keeps behind their predecessors, without waiting for the program.
 func (f *Feeder) flush(ctx context.Context, messages ...*ledger.Message) error {
 	for _, m := range messages {
-		for read.Locked(f.Ledger, func() bool { return f.nextIsInOrder(m) }) {
+		for ledger.Locked(f.Ledger, func() bool { return f.nextIsInOrder(m) }) {
 			if err := f.SendNext(ctx, m); err != nil {
 				return err
 			}

@@ -9,7 +9,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // The user's command may add a job through the API of the worker itself. Such a job cannot wait for a start, and a
@@ -36,7 +35,7 @@ func (f *Feeder) addJob(ctx context.Context, m *ledger.Message, p sources.Parcel
 	var called bool
 	f.Ledger.With(func(r *ledger.Records) { answer, called = r.CommandEnded() })
 	failed := called && errors.As(err, new(history.Obstacle)) && ctx.Err() == nil
-	if !failed || p.Again || !read.Struck(f.Ledger, read.Current(f.Ledger)) {
+	if !failed || p.Again || !ledger.Struck(f.Ledger, ledger.Current(f.Ledger)) {
 		return err
 	}
 	f.failure = f.Client.Describe(answer, err)
@@ -51,7 +50,7 @@ func (f *Feeder) awaitCallee(ctx context.Context, lane int) (to *ledger.Instance
 		return f.Supervisor.Latest(), nil
 	}
 	limit, exits := f.Patience, f.Supervisor.Exits()
-	if read.Recovering(f.Ledger) {
+	if ledger.Recovering(f.Ledger) {
 		limit = timing.ShortPatience(f.Profile)
 	}
 	var struck bool // the fault's own steps must come before any restart

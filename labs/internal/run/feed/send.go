@@ -11,14 +11,13 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
 // Exhausted reports whether a test with fixed messages has sent them all.
 func (f *Feeder) Exhausted() bool {
 	supply := f.Scenario.Supply()
-	return supply > 0 && len(ledger.MessagesOf(read.Trials(f.Ledger))) >= supply
+	return supply > 0 && len(ledger.MessagesOf(ledger.Trials(f.Ledger))) >= supply
 }
 
 // Send sends a new message to each of some partitions, as long as there are any.
@@ -49,7 +48,7 @@ func (f *Feeder) crowded(t *ledger.Trial) bool {
 	if t.Fault.Messages > 1 && t.Fault.Part <= 1 {
 		return true
 	}
-	return t.FaultKind().Doubles && read.Struck(f.Ledger, t)
+	return t.FaultKind().Doubles && ledger.Struck(f.Ledger, t)
 }
 
 // add makes a new message, which is about to be sent.
@@ -57,9 +56,6 @@ func (f *Feeder) add(t *ledger.Trial, lane int) (m *ledger.Message, err error) {
 	number, err := f.Reserve(1)
 	if err != nil {
 		return nil, err
-	}
-	if f.oneLane {
-		lane = 0
 	}
 	parts := f.Scenario.Cycle(number)
 	parts = parts[:cmp.Or(f.parts, len(parts))]

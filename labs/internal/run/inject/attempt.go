@@ -11,7 +11,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // attempt is a fault in progress. With the steps in the other files of this package, it is a fault.Platform.
@@ -113,9 +112,9 @@ func (a *attempt) revive(ctx context.Context) error {
 }
 
 // holds checks a condition on the ledger's records.
-func (a *attempt) holds(condition func() bool) bool { return read.Locked(a.Ledger, condition) }
+func (a *attempt) holds(condition func() bool) bool { return ledger.Locked(a.Ledger, condition) }
 
-func (a *attempt) struck() bool { return read.Struck(a.Ledger, a.trial) }
+func (a *attempt) struck() bool { return ledger.Struck(a.Ledger, a.trial) }
 
 func (a *attempt) miss(why string) { a.Ledger.With(func(*ledger.Records) { a.trial.Missed = why }) }
 
@@ -133,5 +132,5 @@ func (a *attempt) finish(ctx context.Context, w timing.Window) (err error) {
 
 // latestOnly returns a stand-in for the trial that has only its latest message.
 func (a *attempt) latestOnly() *ledger.Trial {
-	return &ledger.Trial{Messages: []*ledger.Message{read.Last(a.trial)}}
+	return &ledger.Trial{Messages: []*ledger.Message{ledger.Last(a.trial)}}
 }

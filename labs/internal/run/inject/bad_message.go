@@ -9,7 +9,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 func (a *attempt) Endure(ctx context.Context) error { return a.getPast(ctx, a.awaitOthers) }
@@ -54,7 +53,7 @@ func (a *attempt) onlyAcksAreLate(ctx context.Context) bool {
 }
 
 func (a *attempt) owesBadMessage() bool {
-	return read.Any(a.Ledger, a.trial.Messages, func(m *ledger.Message) bool { return m.Malformed && m.Owed > 0 })
+	return ledger.Any(a.Ledger, a.trial.Messages, func(m *ledger.Message) bool { return m.Malformed && m.Owed > 0 })
 }
 
 // Endure first lets the retries of the failing message run out.
@@ -109,8 +108,8 @@ func (a lasting) passedBy(ctx context.Context, st ledger.State, passed time.Dura
 
 // heldUp describes the requests whose work waits behind a call that keeps failing, or returns nil.
 func (a lasting) heldUp(waited time.Duration) *history.Stall {
-	waiting := read.Locked(a.Ledger, func() []string {
-		return read.Numbers(slices.DeleteFunc(slices.Clone(a.trial.Messages), a.Prober.Finished))
+	waiting := ledger.Locked(a.Ledger, func() []string {
+		return ledger.Numbers(slices.DeleteFunc(slices.Clone(a.trial.Messages), a.Prober.Finished))
 	})
 	if waiting == nil || a.attempts() == 0 {
 		return nil

@@ -9,7 +9,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
@@ -93,7 +92,7 @@ func (a lasting) accountedFor(ctx context.Context, messages ...*ledger.Message) 
 			if refused := m.Ending.Discarded() || m.Call.Failure != ""; refused {
 				return false
 			}
-			if place, _ := a.Source.Locate(read.Trace(r, a.Profile, m)); place.Name != "" {
+			if place, _ := a.Source.Locate(ledger.Trace(r, a.Profile, m)); place.Name != "" {
 				return false
 			}
 			return !a.Prober.Finished(m) && !a.Done.KeepsAside(m)

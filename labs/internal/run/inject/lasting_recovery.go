@@ -8,7 +8,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
@@ -41,7 +40,7 @@ func (a lasting) takeNewWork(ctx context.Context) error {
 	}
 	refused, err := a.offer(ctx)
 	if t := a.trial; refused && !a.Profile.Source.Requests { // prove keeps calling a service
-		t.Stall = &history.Stall{Owed: read.Numbers(t.Messages[len(t.Messages)-1:]), Refuses: true}
+		t.Stall = &history.Stall{Owed: ledger.Numbers(t.Messages[len(t.Messages)-1:]), Refuses: true}
 	}
 	return err
 }
@@ -55,7 +54,7 @@ func (a lasting) offer(ctx context.Context) (refused bool, _ error) {
 	if err := a.Feeder.SendBatch(ctx, t, 1); err != nil || t.Stall != nil {
 		return false, err
 	}
-	m, latest := read.Last(t), a.latestOnly()
+	m, latest := ledger.Last(t), a.latestOnly()
 	if err := a.catchUp(ctx, latest, timing.SweeperWait); err != nil || t.Stall != nil {
 		return false, err
 	}
@@ -94,7 +93,7 @@ func (a lasting) tryRestart(ctx context.Context, latest *ledger.Trial) error {
 // noteDeadLoop records a stall for a message that only a restart has finished.
 func (a lasting) noteDeadLoop(latest *ledger.Trial) {
 	if !a.Profile.Guesses.Deferred {
-		a.trial.Stall = &history.Stall{Waited: timing.SweeperWait, Owed: read.Numbers(latest.Messages), UntilRestart: true}
+		a.trial.Stall = &history.Stall{Waited: timing.SweeperWait, Owed: ledger.Numbers(latest.Messages), UntilRestart: true}
 	}
 }
 

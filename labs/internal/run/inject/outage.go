@@ -6,13 +6,11 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
-	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 const forOutage = "the end of an outage"
@@ -61,7 +59,7 @@ func (a *attempt) restartInOutage(ctx context.Context, now loop.State) error {
 func (a *attempt) leftNoTrace(ctx context.Context) bool {
 	a.Prober.Look(ctx)
 	leftTrace := func(m *ledger.Message) bool { return !a.Prober.Work().Void(m) }
-	return !a.Prober.Broken() && !read.Any(a.Ledger, a.trial.Messages, leftTrace)
+	return !a.Prober.Broken() && !ledger.Any(a.Ledger, a.trial.Messages, leftTrace)
 }
 
 func (a *attempt) Crash(ctx context.Context) error {
@@ -106,20 +104,6 @@ func CanExtend(outage time.Duration, c clock.Facts) bool {
 	return outage < fault.ExtendedOutage.Lasts && c.Skips(clock.Outage)
 }
 
-// retriesForLong reports whether an extended outage can show more than the outage of a minute at the same place. That
-// is so if time skips, and if the program has lived through that minute and then finished its message.
-func (in *Injector) retriesForLong(f plan.Fault) bool {
-	if !CanExtend(in.Outage, in.Clock.Facts()) {
-		return false
-	}
-	for _, t := range read.Trials(in.Ledger) {
-		if shorter := t.FaultKind() == fault.LongOutage && slices.Contains(f.Covers, t.Fault.Name); shorter && t.NotTried == "" {
-			return read.Locked(in.Ledger, func() bool { return RetriedThroughout(t) })
-		}
-	}
-	return true
-}
-
 // RetriedThroughout reports whether the program has lived through an outage, and then finished its message. It needs the lock.
 func RetriedThroughout(t *ledger.Trial) bool {
 	if t.Outage < t.FaultKind().Lasts || t.Timeline.Restart > 0 {
@@ -150,7 +134,7 @@ func (a lasting) outlastRetries(ctx context.Context) error {
 
 // lastWorkedOn returns when the program last changed something for the trial's message, or settled it.
 func (a lasting) lastWorkedOn() time.Time {
-	return read.Locked(a.Ledger, func() time.Time {
+	return ledger.Locked(a.Ledger, func() time.Time {
 		for _, m := range slices.Backward(a.trial.Recovery) {
 			if !m.Reads && slices.Contains(m.Numbers, a.trial.Messages[a.trial.Fed].Number) {
 				return m.Time
@@ -163,7 +147,7 @@ func (a lasting) lastWorkedOn() time.Time {
 // setAside reports whether the trial's message has come to a place from which it does not return.
 func (a lasting) setAside() bool {
 	place := ledger.Read(a.Ledger, func(r *ledger.Records) history.Place {
-		place, _ := a.Source.Locate(read.Trace(r, a.Profile, a.trial.Messages[a.trial.Fed]))
+		place, _ := a.Source.Locate(ledger.Trace(r, a.Profile, a.trial.Messages[a.trial.Fed]))
 		return place
 	})
 	return place.Name != "" && !place.Returns

@@ -10,7 +10,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
@@ -68,7 +67,7 @@ func (a *attempt) awaitTurn(ctx context.Context, done func() bool) {
 }
 
 func (a *attempt) Overtake(ctx context.Context) error {
-	held, contact := a.Supervisor.Latest(), read.Contact(a.Ledger)
+	held, contact := a.Supervisor.Latest(), ledger.ContactOf(a.Ledger)
 	limit := timing.Reconnect(contact.Reconnect)
 	if unmeasured := contact.Cuts == 1; unmeasured {
 		limit = timing.Reconnect(timing.ShortPatience(a.Profile))

@@ -8,7 +8,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 const forLease = "a lease to expire"
@@ -79,7 +78,7 @@ func (a *attempt) outlastBroker(ctx context.Context) error {
 
 // creep skips time in small steps until the message of a held instance comes again, and notes when it did.
 func (a *attempt) creep(ctx context.Context, first *ledger.Instance, began time.Time) error {
-	requests := func() int { return read.Locked(a.Ledger, func() int { return first.Requests }) }
+	requests := func() int { return ledger.Locked(a.Ledger, func() int { return first.Requests }) }
 	before, profile := requests(), *a.Profile
 	var held time.Duration // before the latest step
 	var back, over bool
@@ -90,7 +89,7 @@ func (a *attempt) creep(ctx context.Context, first *ledger.Instance, began time.
 			held = a.Clock.Wall().Sub(began)
 		}
 		profile.Clock.Skips, profile.Clock.Wait = now.Clock.InStep, a.Clock.LongestWait(now.Clock.Skips(clock.Horizon))
-		averted := first.Ended() && read.Clocks(a.Ledger).Averted != ""
+		averted := first.Ended() && ledger.ClocksOf(a.Ledger).Averted != ""
 		over = averted || held > timing.Overrun(&profile, requests() > before)
 		return nil
 	}

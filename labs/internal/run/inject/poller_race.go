@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
@@ -81,7 +80,7 @@ func (a *attempt) endRace() {
 // HoldForRace is called before each change of an instance, on a goroutine of the tracer.
 func (in *Injector) HoldForRace(ctx context.Context, i *ledger.Instance, m moment.Moment) {
 	r := in.race.Load()
-	if r == nil || !r.concerns(m, read.Locked(in.Ledger, i.InHand)) {
+	if r == nil || !r.concerns(m, ledger.Locked(in.Ledger, i.InHand)) {
 		return
 	}
 	if !r.held.CompareAndSwap(nil, i) {

@@ -9,7 +9,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/plan"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
@@ -26,13 +25,13 @@ func (in *Injector) enter(ctx context.Context, f plan.Fault) error {
 // sweepEarlier lets a single instance finish what earlier faults have left to a sweeper. If two instances raced for
 // that work, those faults would get the blame.
 func (in *Injector) sweepEarlier(ctx context.Context) error {
-	trials := read.Trials(in.Ledger)
+	trials := ledger.Trials(in.Ledger)
 	if in.Profile.Source.Jobs || in.Prober.Done(trials...) {
 		return nil
 	}
 	defer in.Clock.ShortenPolls()()
 	_, err := in.Waiter.Settle(ctx, wait.Settling{Trials: trials, Look: in.Prober.LookAfterSkips})
-	return cmp.Or(err, in.Invariants.EndPeriod(ctx, read.Current(in.Ledger), false))
+	return cmp.Or(err, in.Invariants.EndPeriod(ctx, ledger.Current(in.Ledger), false))
 }
 
 // Prepare stops the running instance if it does not suit a fault.
@@ -91,7 +90,7 @@ func worn(i *ledger.Instance, next *fault.Kind) bool {
 func (in *Injector) retire(ctx context.Context) error {
 	owed := ledger.Read(in.Ledger, func(r *ledger.Records) time.Duration { return owedTime(r.Latest()) })
 	if owed > 0 && !in.Course.Stuck {
-		t := read.Current(in.Ledger)
+		t := ledger.Current(in.Ledger)
 		_, err := in.Waiter.Settle(ctx, wait.Settling{Trials: []*ledger.Trial{t}, Length: owed, Look: in.Prober.LookAfterSkips})
 		if err = cmp.Or(err, in.Invariants.EndPeriod(ctx, t, false)); err != nil {
 			return err

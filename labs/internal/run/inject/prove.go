@@ -6,7 +6,6 @@ import (
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // prove ends a fault by showing that the program still takes new work. A program that can never start again
@@ -43,7 +42,7 @@ func (a *attempt) sendFollowUp(ctx context.Context) error {
 
 // markRecovery returns a function that drops the later moments of the recovery, because they belong to new messages.
 func (a *attempt) markRecovery() (cut func()) {
-	length := read.Locked(a.Ledger, func() int { return len(a.trial.Recovery) })
+	length := ledger.Locked(a.Ledger, func() int { return len(a.trial.Recovery) })
 	return func() {
 		a.Ledger.With(func(*ledger.Records) { a.trial.Recovery = a.trial.Recovery[:length] })
 	}
@@ -60,7 +59,7 @@ func (a *attempt) proved() bool {
 		return false
 	}
 	if a.Feeder.CallsProgram() { // a job that has come back shows nothing of the API
-		return a.sentSinceStrike() && !a.holds(func() bool { return read.Last(a.trial).Optional })
+		return a.sentSinceStrike() && !a.holds(func() bool { return ledger.Last(a.trial).Optional })
 	}
 	if a.sentSinceStrike() || a.trial.FaultKind().Spoils() {
 		return true

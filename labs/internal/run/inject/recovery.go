@@ -8,7 +8,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 func (a *attempt) Reap(ctx context.Context) error {
@@ -16,7 +15,7 @@ func (a *attempt) Reap(ctx context.Context) error {
 		return err
 	}
 	a.Prober.Look(ctx)
-	a.left = a.Prober.Times(read.Last(a.trial))
+	a.left = a.Prober.Times(ledger.Last(a.trial))
 	return nil
 }
 
@@ -106,7 +105,7 @@ func (a *attempt) unfinishedLanes() []int {
 func (a *attempt) recoversAlone(ctx context.Context, w timing.Window) (bool, error) {
 	w.Patience = timing.ShortPatience(a.Profile) + a.Profile.Rhythm.Period
 	stall, err := a.Feeder.Await(ctx, w, a.trial)
-	skipped := read.Locked(a.Ledger, func() bool {
+	skipped := ledger.Locked(a.Ledger, func() bool {
 		return slices.ContainsFunc(a.trial.Messages, func(m *ledger.Message) bool {
 			return m.Ending == history.PassedOver && !a.Prober.Finished(m)
 		})
@@ -120,7 +119,7 @@ func (a *attempt) tryAnotherJob(ctx context.Context, w timing.Window) error {
 	if stall.CrashLoop != "" || stall.Restarted {
 		return nil
 	}
-	if a.sentSinceStrike() && slices.Contains(stall.Owed, read.Last(t).Number) {
+	if a.sentSinceStrike() && slices.Contains(stall.Owed, ledger.Last(t).Number) {
 		return nil
 	}
 	a.Ledger.With(func(*ledger.Records) {

@@ -8,7 +8,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // In the steps of this file, two healthy instances share the messages.
@@ -53,7 +52,7 @@ func (a *attempt) share(ctx context.Context, first, second *ledger.Instance) err
 }
 
 func (a *attempt) StartTwo(ctx context.Context) error {
-	a.beginRace(read.Numbers(a.trial.Messages))
+	a.beginRace(ledger.Numbers(a.trial.Messages))
 	if err := a.Supervisor.Start(ctx); err != nil {
 		return err
 	}
@@ -122,7 +121,7 @@ func (a *attempt) roundUpTraffic(ctx context.Context) error {
 
 // backlogIsFull reports whether further messages would only wait. A busy machine thus gets no more traffic than an idle one.
 func (a *attempt) backlogIsFull() bool {
-	return read.Locked(a.Ledger, a.trial.Untouched) >= timing.FullBacklog
+	return ledger.Locked(a.Ledger, a.trial.Untouched) >= timing.FullBacklog
 }
 
 // leaveAmidTraffic stops the first instance. For a program that does not handle the signal, that is a crash, so it comes
@@ -185,7 +184,7 @@ func (a *attempt) traffic(ctx context.Context, limit time.Duration, condition fu
 // interval returns the time between two messages. It is shorter while fewer wait than the fault's backlog should have.
 func (a *attempt) interval() time.Duration {
 	interval, backlog := timing.Interval(a.Profile), a.trial.Fault.Messages
-	if backlog > 1 && read.Locked(a.Ledger, a.trial.Untouched) < backlog {
+	if backlog > 1 && ledger.Locked(a.Ledger, a.trial.Untouched) < backlog {
 		return interval / timing.RefillRate
 	}
 	return interval

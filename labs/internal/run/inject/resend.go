@@ -8,7 +8,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/sources"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 func (a *attempt) Resend(ctx context.Context) error { return a.resend(ctx, false) }
@@ -61,7 +60,7 @@ func (a *attempt) Repeat(ctx context.Context) error {
 // sendCopy repeats the trial's open request, and waits until the copy has ended or stands still. The
 // result is false if no request is open.
 func (a *attempt) sendCopy(ctx context.Context) bool {
-	m := read.Last(a.trial)
+	m := ledger.Last(a.trial)
 	if a.openCalls(m) == 0 {
 		return false
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/wait"
 )
 
@@ -66,5 +65,5 @@ func (a lasting) staysInTransit(ctx context.Context) (stays bool, _ error) {
 }
 
 func (a lasting) isInTransit(ctx context.Context) bool {
-	return a.Done.InTransit(ctx, read.Last(a.trial))
+	return a.Done.InTransit(ctx, ledger.Last(a.trial))
 }

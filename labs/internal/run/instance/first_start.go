@@ -15,7 +15,6 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // FirstStart starts the program until it subscribes, and removes the obstacles that it can.
@@ -41,7 +40,7 @@ func (s *Supervisor) FirstStart(ctx context.Context, patience time.Duration) err
 		if first.rerouted || s.lacked() || s.GuessPorts() {
 			continue
 		}
-		mayNeedQueue := ended || read.Contact(s.Ledger).Missing
+		mayNeedQueue := ended || ledger.ContactOf(s.Ledger).Missing
 		if creator == nil || !mayNeedQueue {
 			return history.Obstacle{Err: failure}
 		}
@@ -62,7 +61,7 @@ func (s *Supervisor) lacked() bool {
 // abort ends a start that has failed. The result is nil if another start may succeed.
 func (s *Supervisor) abort(ctx context.Context) error {
 	s.latest.Process.Kill()
-	if err := cmp.Or(read.Contact(s.Ledger).Refused, s.latest.Process.Refused()); err != nil {
+	if err := cmp.Or(ledger.ContactOf(s.Ledger).Refused, s.latest.Process.Refused()); err != nil {
 		return history.Obstacle{Err: err}
 	}
 	return cmp.Or(s.Reap(ctx), ctx.Err())
@@ -114,7 +113,7 @@ func (f *firstStart) await(ctx context.Context) error {
 		Limit:  f.patience,
 		Update: f.check,
 		Next: func(now loop.State) loop.Action {
-			if read.Contact(s.Ledger).Subscribed {
+			if ledger.ContactOf(s.Ledger).Subscribed {
 				return loop.Stop()
 			}
 			return HurryJoin(now, s.Joining())
@@ -143,7 +142,7 @@ func HurryJoin(now loop.State, joining bool) loop.Action {
 // check returns an error as soon as the start cannot succeed.
 func (f *firstStart) check(_ context.Context, now loop.State) error {
 	s := f.supervisor
-	contact, name := read.Contact(s.Ledger), s.Profile.Source.Name
+	contact, name := ledger.ContactOf(s.Ledger), s.Profile.Source.Name
 	f.note(now.Elapsed, contact)
 	switch {
 	case f.rerouted:

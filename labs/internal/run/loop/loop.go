@@ -11,7 +11,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
-	"github.com/mqlab/mqlab/labs/internal/run/rest"
 )
 
 // Loop belongs to the goroutine that drives the test. Only Wake is for other goroutines.
@@ -53,7 +52,7 @@ type run struct {
 	state    State
 	began    time.Time
 	wall     time.Time // began, on the program's clock
-	meter    rest.Meter
+	meter    ledger.Meter
 	sampled  time.Time       // when the latest sample began
 	skipped  time.Time       // when the latest skip began
 	watching time.Time       // since when the loop has been waiting for rest
@@ -106,7 +105,7 @@ func (l *Loop) observe(r *run) {
 	var struck bool
 	l.ledger.With(func(records *ledger.Records) {
 		if records.Moved.After(s.Silence.Began) {
-			s.Silence, r.meter = Silence{Began: records.Moved}, rest.Meter{}
+			s.Silence, r.meter = Silence{Began: records.Moved}, ledger.Meter{}
 		}
 		s.Ended, r.exit = records.Latest().Ended(), records.Latest().Process.Done()
 		struck, s.Handshaking = records.Current.JustStruck(), records.Handshaking()
@@ -114,7 +113,7 @@ func (l *Loop) observe(r *run) {
 	s.Now, s.Clock = l.clock.Now(), l.clock.Facts()
 	s.Elapsed, s.Passed, s.Silence.Real = s.Now.Sub(r.began), l.clock.Wall().Sub(r.wall), s.Now.Sub(s.Silence.Began)
 	if s.Handshaking { // that is no rest, and more requests will follow the answer
-		r.greeted, r.meter = true, rest.Meter{}
+		r.greeted, r.meter = true, ledger.Meter{}
 	}
 	s.Resting = r.meter.Lasted(1)
 	if s.Resting {
@@ -143,7 +142,7 @@ func (l *Loop) perform(ctx context.Context, r *run, a Action) error {
 	switch a.verb {
 	case skip:
 		if l.hasWoken(r, a) {
-			r.meter = rest.Meter{}
+			r.meter = ledger.Meter{}
 			return nil
 		}
 		return l.skip(ctx, r, a)
@@ -198,7 +197,7 @@ func (l *Loop) hasWoken(r *run, a Action) bool {
 func (l *Loop) skip(ctx context.Context, r *run, a Action) error {
 	s := &r.state
 	s.Skips, r.skipped = s.Skips+1, l.clock.Now()
-	s.Reacting, r.greeted, r.meter, r.watching = true, false, rest.Meter{}, time.Time{}
+	s.Reacting, r.greeted, r.meter, r.watching = true, false, ledger.Meter{}, time.Time{}
 	if s.Clock.Choose(a.purpose) == clock.TimersAlone {
 		s.Nudged += a.length
 		s.Silence.Nudged += a.length

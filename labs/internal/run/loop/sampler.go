@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
-	"github.com/mqlab/mqlab/labs/internal/run/rest"
 )
 
 // sampler looks at the running instances for package rest.
@@ -38,12 +37,12 @@ type span struct{ first, last time.Time }
 // sample looks at the program. A sample that confirms an earlier one also looks at mqlab's servers.
 // A server may never sleep and a poll may never pause, so both count only early in the wait for rest, or while a
 // worker starts. Its requests to the queue are never open, and it may need several answers before it can take a job.
-func (s *sampler) sample(ctx context.Context, confirms bool, waited time.Duration) rest.Sample {
+func (s *sampler) sample(ctx context.Context, confirms bool, waited time.Duration) ledger.Sample {
 	if s.awake() {
-		return rest.Sample{Awake: true}
+		return ledger.Sample{Awake: true}
 	}
 	early := waited < timing.ServersReact
-	sample := rest.Sample{Calling: s.calling(), Unread: s.unread(ctx)}
+	sample := ledger.Sample{Calling: s.calling(), Unread: s.unread(ctx)}
 	if !early && !s.workerStarts() {
 		return sample
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -80,7 +79,7 @@ func (all *Invariants) Open(ctx context.Context) error {
 			return history.Obstacle{Err: err}
 		}
 		if breach := rule.breach(0); breach != "" {
-			return obstacle.Errorf("an invariant is broken before the first fault: %s; if an earlier test has left that, repair the data", breach)
+			return history.Obstaclef("an invariant is broken before the first fault: %s; if an earlier test has left that, repair the data", breach)
 		}
 	}
 	return nil

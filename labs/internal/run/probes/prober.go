@@ -12,7 +12,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/obstacle"
 	"github.com/mqlab/mqlab/labs/probe"
 )
 
@@ -223,7 +222,7 @@ func (p *Prober) LookStopped(ctx context.Context) error {
 	case p.Broken():
 		return history.Obstacle{Err: err}
 	default:
-		return obstacle.Errorf("%w (is it spelt right?)", err)
+		return history.Obstaclef("%w (is it spelt right?)", err)
 	}
 	return nil
 }

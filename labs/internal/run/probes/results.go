@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/store"
 	"github.com/mqlab/mqlab/labs/probe"
 )
@@ -118,7 +117,7 @@ func (p *Prober) Finished(m *ledger.Message) bool { return p.Work().Finished(m) 
 
 // Done reports whether all messages of the trials have their rows and their events.
 func (p *Prober) Done(trials ...*ledger.Trial) bool {
-	return read.Locked(p.Ledger, func() bool { return p.Work().Done(trials) })
+	return ledger.Locked(p.Ledger, func() bool { return p.Work().Done(trials) })
 }
 
 // State returns the progress of the program.

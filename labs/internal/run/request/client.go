@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/caller"
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
@@ -21,7 +20,6 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/run/probes"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // longestFailure bounds the description of a failed request, in characters.
@@ -29,7 +27,7 @@ const longestFailure = 200
 
 // Client has a goroutine for each attempt, which Close waits for.
 type Client struct {
-	Call       func(context.Context, labs.Fixture, caller.Guide) error
+	Call       func(context.Context, labs.Fixture, Guide) error
 	Patience   time.Duration
 	Clock      *clock.Clock
 	Ledger     *ledger.Ledger
@@ -57,7 +55,7 @@ func (c *Client) Repeat(ctx context.Context, m *ledger.Message) { c.Begin(ctx, m
 
 // Begin begins an attempt. While two instances run, the odd lanes lead to the earlier instance.
 func (c *Client) Begin(ctx context.Context, m *ledger.Message, request labs.Fixture, lane int) {
-	to := read.Locked(c.Ledger, func() *ledger.Instance { return c.instanceFor(lane) })
+	to := ledger.Locked(c.Ledger, func() *ledger.Instance { return c.instanceFor(lane) })
 	ctx, cancel := context.WithCancelCause(ctx)
 	call := c.Ledger.CallingPart(m, request.Part, to)
 	c.attempts = append(c.attempts, openCall{c.Clock.Now(), cancel})
@@ -74,7 +72,7 @@ func (c *Client) Begin(ctx context.Context, m *ledger.Message, request labs.Fixt
 		case ctx.Err() != nil:
 		case err != nil:
 			call.Fail(c.Describe(call.Replies(), err))
-		case caller.EndsInError(call.Replies()):
+		case EndsInError(call.Replies()):
 			c.Ledger.Watcher(to).Refused(errFalseAck)
 		default:
 			call.Succeed(ctx)
@@ -95,7 +93,7 @@ func (c *Client) instanceFor(lane int) *ledger.Instance {
 
 // Describe says why a call has failed: by the program's answer if that shows it, and otherwise by the caller's error.
 func (c *Client) Describe(answer []byte, err error) string {
-	return fmt.Sprintf("%.*s", longestFailure, c.Ledger.Hide(cmp.Or(caller.FailureIn(answer), err.Error())))
+	return fmt.Sprintf("%.*s", longestFailure, c.Ledger.Hide(cmp.Or(FailureIn(answer), err.Error())))
 }
 
 // perform makes a request, and repeats it while a new instance says that it is not ready.
@@ -124,7 +122,7 @@ func (c *Client) GiveUp(after time.Duration) {
 	}
 }
 
-// guide is a caller.Guide.
+// guide is a Guide.
 type guide struct {
 	connect func(netip.AddrPort) uint16
 	send    func()
@@ -166,7 +164,7 @@ func (c *Client) Retry(ctx context.Context, st ledger.State) {
 		return
 	}
 	for _, m := range st.Failed {
-		due := read.Locked(c.Ledger, func() bool { return m.Due(c.Clock.Now()) })
+		due := ledger.Locked(c.Ledger, func() bool { return m.Due(c.Clock.Now()) })
 		if due && !c.endsWithConflict(ctx, m) {
 			c.Repeat(ctx, m)
 		}
@@ -176,13 +174,13 @@ func (c *Client) Retry(ctx context.Context, st ledger.State) {
 // endsWithConflict ends the attempts for a request whose work is complete, if the service refuses it as a second copy
 // or because it has been overtaken.
 func (c *Client) endsWithConflict(ctx context.Context, m *ledger.Message) bool {
-	call := read.Locked(c.Ledger, func() history.Call { return m.Call })
-	conflict := strings.HasPrefix(call.Failure, "409") || read.Current(c.Ledger).FaultKind().Hazard == fault.Order
+	call := ledger.Locked(c.Ledger, func() history.Call { return m.Call })
+	conflict := strings.HasPrefix(call.Failure, "409") || ledger.Current(c.Ledger).FaultKind().Hazard == fault.Order
 	if call.Attempts < 2 || !conflict {
 		return false
 	}
 	c.Prober.Look(ctx)
-	return read.Locked(c.Ledger, func() bool {
+	return ledger.Locked(c.Ledger, func() bool {
 		m.Optional = c.Prober.Finished(m)
 		return m.Optional
 	})

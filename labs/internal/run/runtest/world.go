@@ -25,7 +25,6 @@ type World struct {
 	Queue   []*wire.Delivery
 	Tables  map[string][]string
 	Running []*Process
-	next    int64
 	Failure error // of the source
 }
 
@@ -44,12 +43,6 @@ func (w *World) Rows(table string) (rows []string) {
 
 // Read returns the table that a probe names.
 func (w *World) Read(_ context.Context, p labs.Probe) ([]string, error) { return w.Rows(p.Target), nil }
-
-// Reserve returns the first of some unused message numbers.
-func (w *World) Reserve(count int64) (int64, error) {
-	w.next += count
-	return 1000 + w.next - count, nil
-}
 
 // source is the queue of a world.
 type source struct{ *World }

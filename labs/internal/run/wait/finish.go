@@ -11,7 +11,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // finish is one wait for the program to finish its messages. It gathers an outlook, which decides each step.
@@ -119,7 +118,7 @@ func (f *finish) update(ctx context.Context, now loop.State) error {
 }
 
 func (f *finish) gather(st ledger.State, now loop.State, busy bool) outlook {
-	current := read.Current(f.Ledger)
+	current := ledger.Current(f.Ledger)
 	o := outlook{
 		State:      st,
 		profile:    f.Profile,
@@ -130,15 +129,15 @@ func (f *finish) gather(st ledger.State, now loop.State, busy bool) outlook {
 		done:       f.done(),
 		unnumbered: f.Unnumbered,
 		broken:     f.Prober.Broken(),
-		killed:     read.Locked(f.Ledger, func() bool { return f.Supervisor.Latest().Killed }),
-		joining:    f.Supervisor.Joining() && read.Locked(f.Ledger, func() bool { return !f.Supervisor.Latest().Ready && !st.InHand }),
+		killed:     ledger.Locked(f.Ledger, func() bool { return f.Supervisor.Latest().Killed }),
+		joining:    f.Supervisor.Joining() && ledger.Locked(f.Ledger, func() bool { return !f.Supervisor.Latest().Ready && !st.InHand }),
 		measuring:  f.inBaseline() && !now.Clock.SlowTimer,
 		sampling:   current.Index == 0 && len(current.Messages)-current.Fed > timing.Several,
 		delayedIn:  f.survey.delayedIn,
 		roundTrip:  f.roundTrip(),
 	}
 	o.looked, o.lookTook = f.Prober.LatestLook()
-	if read.Recovering(f.Ledger) {
+	if ledger.Recovering(f.Ledger) {
 		o.recoversFrom = current.FaultKind().Hazard
 	}
 	if f.Profile.Source.Jobs {

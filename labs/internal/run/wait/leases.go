@@ -8,7 +8,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // A job queue shows no acks, so the wait for a worker goes on after it has come to rest, until the leases have expired.
@@ -64,7 +63,7 @@ func (f *finish) awaitFetch(ctx context.Context) error {
 // reviewJobs also returns the time since the worker first rested, and measures the lease of a job that has come back.
 func (f *finish) reviewJobs() (_ jobs, passed time.Duration) {
 	w := &f.jobs
-	j := read.Locked(f.Ledger, func() jobs { return jobsOf(f.trials, f.Prober.Work()) })
+	j := ledger.Locked(f.Ledger, func() jobs { return jobsOf(f.trials, f.Prober.Work()) })
 	if j.declined {
 		f.Clock.NoteDeclinedJob()
 	}
@@ -171,7 +170,7 @@ func (f *finish) outlastLock(ctx context.Context) error {
 	case !f.Profile.Source.Jobs, f.exits.all == 0, f.jobs.failed == i, !i.Ended():
 		return nil
 	}
-	if started := read.Locked(f.Ledger, func() bool { return i.Resting() || i.Used }); started {
+	if started := ledger.Locked(f.Ledger, func() bool { return i.Resting() || i.Used }); started {
 		return nil
 	}
 	f.jobs.failed = i

@@ -10,7 +10,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/ledger"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // ErrSlow ends a run that may give up, once the program has needed longer than a healthy one would. That is no stall:
@@ -44,7 +43,7 @@ func (f *finish) overdue(lastSkip time.Time) bool {
 		return false
 	}
 	latest := f.Supervisor.Latest()
-	ready := read.Locked(f.Ledger, func() bool { return latest.Ready })
+	ready := ledger.Locked(f.Ledger, func() bool { return latest.Ready })
 	switch {
 	case ready, f.extended, f.exits.all > 0, f.inBaseline(), latest.Idle():
 		return true
@@ -76,7 +75,7 @@ func (f *finish) hopeless() bool {
 		return true
 	}
 	circles := func(m *ledger.Message) bool { return m.Malformed && m.Deliveries >= f.window.Deliveries }
-	return read.Any(f.Ledger, ledger.MessagesOf(f.trials), circles)
+	return ledger.Any(f.Ledger, ledger.MessagesOf(f.trials), circles)
 }
 
 // baselineFails reports whether the program ends at every start, keeps giving its first message back, or has set all

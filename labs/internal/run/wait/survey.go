@@ -8,7 +8,6 @@ import (
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // survey is what the source has last said about the messages that the program does not have.
@@ -112,7 +111,7 @@ func waitsMidway(m *ledger.Message) bool { return m.Midway() && m.Owed == 0 }
 // followsRetries reports whether time skips until a delayed message is due. The baseline run measures such a delay.
 func (f *finish) followsRetries() (clock.Purpose, bool) {
 	purpose := clock.Retry
-	if read.Current(f.Ledger).FaultKind().Lingers() {
+	if ledger.Current(f.Ledger).FaultKind().Lingers() {
 		purpose = clock.Outage
 	}
 	return purpose, !f.inBaseline() && f.Clock.Facts().MovesBroker(purpose)

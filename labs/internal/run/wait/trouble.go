@@ -10,7 +10,6 @@ import (
 	"github.com/mqlab/mqlab/labs/history"
 	"github.com/mqlab/mqlab/labs/internal/run/clock"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 )
 
 // Trouble describes minutes in which the program may be retrying. Each skip ends one pause of its retry loop.
@@ -51,7 +50,7 @@ type endure struct {
 
 // Attempts counts the requests and connections that the program has tried in vain.
 func (w *Waiter) Attempts(t *ledger.Trial) int {
-	return read.Locked(w.Ledger, func() int {
+	return ledger.Locked(w.Ledger, func() int {
 		if t.BrokerAway() {
 			return w.Supervisor.Connections()
 		}
@@ -87,7 +86,7 @@ func (e *endure) update(ctx context.Context, now loop.State) error {
 
 func (e *endure) restart(ctx context.Context) error {
 	i := e.Supervisor.Latest()
-	if byItself := read.Locked(e.Ledger, func() bool { return !i.Killed && !i.Reaped }); byItself {
+	if byItself := ledger.Locked(e.Ledger, func() bool { return !i.Killed && !i.Reaped }); byItself {
 		e.ends++
 	}
 	e.over, e.checked = e.ends >= e.MostEnds, false

@@ -15,7 +15,6 @@ import (
 	"github.com/mqlab/mqlab/labs/internal/run/instance"
 	"github.com/mqlab/mqlab/labs/internal/run/loop"
 	"github.com/mqlab/mqlab/labs/internal/run/probes"
-	"github.com/mqlab/mqlab/labs/internal/run/read"
 	"github.com/mqlab/mqlab/labs/internal/run/request"
 )
 
@@ -65,7 +64,7 @@ func (w *Waiter) Await(ctx context.Context, window timing.Window, trials ...*led
 // AwaitOrRetry is Await, but also returns when an error has sent unfinished life cycles to a retry queue.
 func (w *Waiter) AwaitOrRetry(ctx context.Context, window timing.Window, trials ...*ledger.Trial) ([]*ledger.Message, *history.Stall, error) {
 	f := w.begin(window, trials)
-	f.endsAtRetry = read.Current(w.Ledger).FaultKind().Error != ""
+	f.endsAtRetry = ledger.Current(w.Ledger).FaultKind().Error != ""
 	stall, err := f.run(ctx)
 	return f.retried, stall, err
 }
@@ -158,5 +157,5 @@ func (w *Waiter) roundTrip() time.Duration {
 
 // locate looks for a message that the program has rejected or published again.
 func (w *Waiter) locate(r *ledger.Records, m *ledger.Message) (_ history.Place, ttl time.Duration) {
-	return w.Source.Locate(read.Trace(r, w.Profile, m))
+	return w.Source.Locate(ledger.Trace(r, w.Profile, m))
 }

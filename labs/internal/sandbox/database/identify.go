@@ -8,7 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/store/login"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 // ErrOther means that a client looks for no database that mqlab knows.
@@ -21,7 +21,7 @@ var ErrNotListening = errors.New("the client does not wait for a greeting")
 // if it is too early to tell.
 func KindOf(first []byte) (labs.ProbeKind, error) {
 	const enough = 32 // bytes
-	kind := login.Of(first).Kind
+	kind := connect.CredentialsOf(first).Kind
 	if kind == "" && len(first) >= enough && !wire.IsTLS(first) {
 		return "", ErrOther
 	}

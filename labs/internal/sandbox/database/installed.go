@@ -11,11 +11,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/internal/confine"
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/internal/project"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/child"
 )
 
 // Kinds lists the kinds of servers.
@@ -74,7 +74,7 @@ func Installed(ctx context.Context, kind labs.ProbeKind) []Installation {
 func (i Installation) search(ctx context.Context, kind labs.ProbeKind) (found []Installation) {
 	for _, i.Program = range i.programs(kind) {
 		c := exec.CommandContext(ctx, i.Program, "--version")
-		c.Dir, c.Env, c.SysProcAttr = "/", i.searchPaths(), child.Attributes(i.files())
+		c.Dir, c.Env, c.SysProcAttr = "/", i.searchPaths(), launch.Attributes(i.files())
 		if said, err := c.Output(); err == nil {
 			i.Version = parseVersion(strings.TrimPrefix(string(said), i.Program))
 			found = append(found, i)

@@ -10,7 +10,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
-	"github.com/mqlab/mqlab/labs/internal/store/login"
+	"github.com/mqlab/mqlab/labs/internal/store/connect"
 )
 
 // describe makes an empty server a replica set, because transactions need one.
@@ -19,7 +19,7 @@ func (m mongodb) describe(ctx context.Context, _ Account) (v Version, err error)
 	if at, found := m.originalServer(ctx); found {
 		from := sourceAt(at, "admin")
 		if at.Server() == m.Original {
-			from = m.localSource(login.Database{Address: from.String()}, Account{Database: "admin"}, from.password)
+			from = m.localSource(connect.Database{Address: from.String()}, Account{Database: "admin"}, from.password)
 		}
 		err = withMongo(ctx, from.probe(), func(db *mongo.Database) (err error) {
 			h, err = sayHello(ctx, db)

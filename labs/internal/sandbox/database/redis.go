@@ -18,7 +18,6 @@ import (
 	"github.com/mqlab/mqlab/internal/dbserver"
 	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
-	"github.com/mqlab/mqlab/labs/internal/store/login"
 )
 
 // redisServer copies all its databases at once, under the name of the first.
@@ -195,7 +194,7 @@ func (r *redisServer) converse(ctx context.Context, c *Client) error {
 	if err := c.unwrap(ctx); err != nil {
 		return err
 	}
-	l := login.Of(c.FirstBytes())
+	l := connect.CredentialsOf(c.FirstBytes())
 	if err := r.enter(ctx, c, Account{User: l.User, Password: l.Password, Database: "0"}); err != nil {
 		return err
 	}

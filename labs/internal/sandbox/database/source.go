@@ -13,10 +13,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/internal/child"
 	"github.com/mqlab/mqlab/labs/internal/store/connect"
-	"github.com/mqlab/mqlab/labs/internal/store/login"
 )
 
 var (
@@ -122,8 +121,8 @@ func (s *Server) sourceOf(ctx context.Context, a Account) (from source, err erro
 	if !answers {
 		return from, errNoOriginal
 	}
-	l := login.Login{Kind: s.Kind, User: a.User, Password: s.Logins.passwordOf(s.Kind, a), Database: a.Database}
-	ways, err := login.Variables(s.Logins.Variables).Find(ctx, s.Original, l, s.Logins.Probes)
+	l := connect.Credentials{Kind: s.Kind, User: a.User, Password: s.Logins.passwordOf(s.Kind, a), Database: a.Database}
+	ways, err := connect.Variables(s.Logins.Variables).Find(ctx, s.Original, l, s.Logins.Probes)
 	for _, way := range ways {
 		for _, password := range way.Passwords {
 			from = s.localSource(way, a, password)
@@ -137,7 +136,7 @@ func (s *Server) sourceOf(ctx context.Context, a Account) (from source, err erro
 		if l.User != "" {
 			way.User = url.User(l.User)
 		}
-		other := s.localSource(login.Database{Address: way.String()}, Account{User: l.User, Database: a.Database, Realm: "admin"}, l.Password)
+		other := s.localSource(connect.Database{Address: way.String()}, Account{User: l.User, Database: a.Database, Realm: "admin"}, l.Password)
 		if other, err := s.weigh(ctx, other); admits(err) {
 			return other, err
 		}
@@ -198,7 +197,7 @@ func checkName(u URL, used string) error {
 }
 
 // localSource keeps only the login of a way, so that no list of hosts and no replica set leads to another machine.
-func (s *Server) localSource(way login.Database, a Account, password string) source {
+func (s *Server) localSource(way connect.Database, a Account, password string) source {
 	at := urlAt(s.Kind, s.Original)
 	options := at.Query()
 	if u, err := url.Parse(way.Address); err == nil {
@@ -289,7 +288,7 @@ func (s *Server) dump(ctx context.Context, from source, command []string) (file 
 	if password := from.secret(); password != "" {
 		env = append(env, "PGPASSWORD="+password, "MYSQL_PWD="+password)
 	}
-	if err = s.shell(ctx, filepath.Base(command[0]), "exec "+child.Quote(command...)+" >"+child.Quote(file), env); err != nil {
+	if err = s.shell(ctx, filepath.Base(command[0]), "exec "+launch.Quote(command...)+" >"+launch.Quote(file), env); err != nil {
 		err = fmt.Errorf("%w; --copy can name a user who may read everything", err)
 	}
 	return file, err
@@ -297,5 +296,5 @@ func (s *Server) dump(ctx context.Context, from source, command []string) (file 
 
 // load passes a file to a tool for the private server.
 func (s *Server) load(ctx context.Context, file string, command ...string) error {
-	return s.shell(ctx, filepath.Base(command[0]), "exec "+child.Quote(command...)+" >/dev/null <"+child.Quote(file), s.environment())
+	return s.shell(ctx, filepath.Base(command[0]), "exec "+launch.Quote(command...)+" >/dev/null <"+launch.Quote(file), s.environment())
 }

@@ -6,9 +6,7 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/operation"
-	"github.com/mqlab/mqlab/labs/explore/ledger/internal/clocks"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/requests"
-	"github.com/mqlab/mqlab/labs/explore/ledger/internal/timeline"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/work"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -31,7 +29,7 @@ func (r Recorder) Announce(m moment.Moment, data []byte, ops []operation.Operati
 	m, poll := r.mode.change(r, m, data)
 	r.Queue.Requests++
 	if !r.toTemporaryServer(m) {
-		clocks.Note(&r.Clocks, clocks.Change{Moment: m, Data: data, Ops: ops, Skewed: r.By.Skewed, Subscribed: !r.By.starting()})
+		Note(&r.Clocks, Change{Moment: m, Data: data, Ops: ops, Skewed: r.By.Skewed, Subscribed: !r.By.starting()})
 	}
 	return m, poll && r.Current.strike.passed == "" // an ack may look like a poll
 }
@@ -57,7 +55,7 @@ func (r Recorder) noteThreads(m moment.Moment) {
 func (r Recorder) Changed(m moment.Moment) {
 	t, by := r.Current, r.By
 	if r.Contact.Subscribed || m.Numbers != nil { // a runtime makes hundreds of writes when it starts
-		r.worked(m, timeline.Changed)
+		r.worked(m, Changed)
 	}
 	subjects := t.subjects(m, by)
 	if m.Numbers != nil {

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate/moment"
-	"github.com/mqlab/mqlab/labs/explore/ledger/internal/holds"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 )
@@ -23,9 +22,9 @@ func (r Recorder) BeginHold(m moment.Moment) *Hold {
 	if !t.slows(m) {
 		return nil
 	}
-	var batch []holds.Message
+	var batch []heldMessage
 	for _, o := range t.fed() {
-		batch = append(batch, holds.Message{Item: &o.work, Partition: o.partition, Open: o.open()})
+		batch = append(batch, heldMessage{Item: &o.work, Partition: o.partition, Open: o.open()})
 	}
 	held, least := t.strike.holds.Begin(m, batch)
 	if held < 0 {

@@ -50,14 +50,8 @@ type Parcel struct {
 // Body returns the body of the first delivery.
 func (m *Message) Body() []byte { return m.traffic.Body }
 
-// PublishedBody returns the body of Published[i].
-func (m *Message) PublishedBody(i int) []byte { return m.traffic.PublishedBody(i) }
-
 // Events describes the distinct events about a message.
 func (m *Message) Events() []string { return m.traffic.Events() }
-
-// Effects returns the writes that a message has got.
-func (m *Message) Effects() map[work.Effect]bool { return m.work.Effects }
 
 // Survived reports whether the instance that has acknowledged the message still runs.
 func (m *Message) Survived() bool { return m.work.Survived() }

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/mqlab/mqlab/labs/explore/ledger/internal/callers"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/fault"
 	"github.com/mqlab/mqlab/labs/history"
@@ -49,7 +48,7 @@ func (plainService) sever(t *target) {
 type Attempt struct {
 	to      Recorder
 	message *Message
-	call    *callers.Call
+	call    *Call
 	part    int  // of the life cycle
 	early   bool // the request has overtaken an earlier part, so the program may refuse it
 	arrived bool
@@ -189,7 +188,7 @@ func (r Recorder) Port(asked uint16) (port uint16, listens, ours bool) {
 }
 
 // Callers returns mqlab's own calls to the program.
-func (r Recorder) Callers() *callers.Callers { return &r.callers }
+func (r Recorder) Callers() *Callers { return &r.callers }
 
 // Looking tells the ledger that a look begins or ends.
 func (r *Records) Looking(on bool) { r.callers.Looking = on }

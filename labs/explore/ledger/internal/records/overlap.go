@@ -5,7 +5,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
-	"github.com/mqlab/mqlab/labs/explore/ledger/internal/lockstep"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 )
 
@@ -13,14 +12,14 @@ import (
 type overlap struct {
 	thawed   chan struct{} // not nil while a thread or an instance is held
 	slowdown time.Duration // delays each change, so that a backlog lasts
-	lockstep *lockstep.Pair
+	lockstep *Pair
 	pair     [2]*Instance // in lockstep
 }
 
 // Lockstep makes the changes of two instances wait for each other.
 func (r *Records) Lockstep(a, b *Instance, waits timing.Lockstep) {
 	o := &r.Current.overlap
-	o.lockstep, o.pair = lockstep.New(waits, r.now()), [2]*Instance{a, b}
+	o.lockstep, o.pair = newPair(waits, r.now()), [2]*Instance{a, b}
 }
 
 // Slow delays each change of the current trial.
@@ -48,7 +47,7 @@ func (r Recorder) Slowdown(m moment.Moment) time.Duration {
 
 // Meeting is the wait of a change for a change of the other instance.
 type Meeting struct {
-	*lockstep.Wait
+	*Wait
 	records *Records
 	other   *Instance
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/units"
-	"github.com/mqlab/mqlab/labs/explore/ledger/internal/callers"
 	"github.com/mqlab/mqlab/labs/history"
 )
 
@@ -35,7 +34,7 @@ type producer struct {
 type apiCall struct {
 	job     *Message
 	to      *Instance
-	answer  *callers.Call
+	answer  *Call
 	written bool            // the API has mentioned the job, which may therefore be in the queue
 	asked   map[string]bool // the connections whose next answer goes to the API
 }

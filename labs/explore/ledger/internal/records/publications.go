@@ -6,7 +6,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
-	"github.com/mqlab/mqlab/labs/explore/ledger/internal/timeline"
 )
 
 // Publishing notes that the program is about to publish, and returns the messages that the publication mentions.
@@ -31,7 +30,7 @@ func (r Recorder) Published(sent []wire.Publication, about moment.Line) {
 		if !p.Returned {
 			r.Events.Add(p)
 		}
-		r.worked(about[i], timeline.Published)
+		r.worked(about[i], Published)
 	}
 }
 

@@ -14,8 +14,6 @@ import (
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/operation"
-	"github.com/mqlab/mqlab/labs/explore/ledger/internal/callers"
-	"github.com/mqlab/mqlab/labs/explore/ledger/internal/clocks"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/jobs"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/requests"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/traffic"
@@ -93,7 +91,7 @@ type Records struct {
 	Current   *Trial      // gets the program's moments
 	Instances []*Instance // in the order of their starts
 	Contact   traffic.Contact
-	Clocks    clocks.Clocks
+	Clocks    Clocks
 	Effort    work.Effort
 	Queue     jobs.Queue // only for a source with the trait Jobs
 	Proxy     Proxy
@@ -107,7 +105,7 @@ type Records struct {
 	reading   func(path string)
 	messages  messages
 	requests  requests.Test
-	callers   callers.Callers
+	callers   Callers
 	producer  producer
 	inHand    map[*wire.Delivery]context.Context // from a queue, with the context of the connection
 	delivered map[[sha256.Size]byte]bool         // the bodies of all deliveries

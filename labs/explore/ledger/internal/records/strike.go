@@ -8,7 +8,6 @@ import (
 
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/ledger/internal/holds"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
 )
@@ -33,7 +32,7 @@ type strike struct {
 	added     int                      // of those
 	lags      bool                     // a commit covers only earlier messages
 	part      int                      // see moment.Moment
-	holds     holds.Holds
+	holds     Holds
 	linger    time.Duration            // see Linger; 0 if the fault strikes at once
 	lingered  int                      // the length of the line when its last moment began to linger
 	failed    moment.Moment            // the write to a file that has just failed
@@ -53,7 +52,7 @@ func (r *Records) Arm(t *Trial, count int, p *history.Profile) (release func()) 
 		sent:     sent,
 		batching: count > 1,
 		lags:     p.Rhythm.Lags,
-		holds:    holds.For(p),
+		holds:    holdsFor(p),
 	}
 	if i := r.Latest(); i != nil {
 		i.handler.Last = ""

@@ -8,7 +8,6 @@ import (
 	"github.com/mqlab/mqlab/gate/launch"
 	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/ledger/internal/timeline"
 	"github.com/mqlab/mqlab/labs/explore/ledger/internal/work"
 	"github.com/mqlab/mqlab/labs/explore/timing"
 	"github.com/mqlab/mqlab/labs/history"
@@ -183,11 +182,11 @@ func (r *Records) Skipped(d time.Duration) {
 	for _, i := range r.Instances {
 		i.Skewed = true
 	}
-	d += timeline.TakeSkip(&r.Current.Timeline)
-	r.Note(r.Latest(), timeline.Skipped, "after", d.String())
+	d += TakeSkip(&r.Current.Timeline)
+	r.Note(r.Latest(), Skipped, "after", d.String())
 }
 
 func (t *Trial) note(m history.Moment, details ...string) {
 	m.Time = t.clock.Now()
-	timeline.Add(&t.Timeline, m, details...)
+	addToTimeline(&t.Timeline, m, details...)
 }

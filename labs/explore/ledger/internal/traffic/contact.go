@@ -27,5 +27,4 @@ type Contact struct {
 	Announced    []string                   // the messages in the order of the first publish about each
 	Offsets      map[wire.Partition]int64   // of the latest delivery from each partition
 	Others       int                        // deliveries of messages that the test has not sent
-	Traffic      bool                       // a foreign message has arrived since the first fault
 }

@@ -109,6 +109,3 @@ func (m *Log) Events() (events []string) {
 	}
 	return slices.Compact(slices.Sorted(slices.Values(events)))
 }
-
-// PublishedBody returns the body of Published[i].
-func (m *Log) PublishedBody(i int) []byte { return wire.Unzipped(m.bodies[i]) }
