@@ -4,7 +4,7 @@ linters:
   enable: [errcheck, errorlint, gocyclo, govet, ineffassign, misspell, nolintlint, revive, staticcheck, unconvert, unparam, unused, usetesting, whitespace]
   exclusions:
     rules:
-      - {path: gate/tracer/, linters: [errcheck], text: '\.Close`'} # sockets and files that were only read
+      - {path: observe/tracer/, linters: [errcheck], text: '\.Close`'} # sockets and files that were only read
       - {path: _test\.go, linters: [gocyclo]}
   settings:
     gocyclo:

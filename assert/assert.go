@@ -7,15 +7,15 @@
 package assert
 
 import (
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // Expected holds the assertions of an expected file, in file order.
 type Expected struct {
 	Assertions []Assertion
 
-	lab *labs.Lab
+	lab *scenario.Lab
 }
 
 // Assertion is a named claim about a run. The table of measures defines which of the fields from
@@ -51,7 +51,7 @@ type Mark struct{ Step, Status, Message string }
 
 // Read decodes a lab's expected file strictly, against the vocabulary says. The error joins a
 // *source.FileError for each mistake. A lab without an expected file gets only the delivery check.
-func Read(l *labs.Lab, says *labs.Vocabulary) (*Expected, error) {
+func Read(l *scenario.Lab, says *scenario.Vocabulary) (*Expected, error) {
 	if l.Expected == (source.File{}) {
 		return &Expected{Assertions: []Assertion{exactlyOnce()}, lab: l}, nil
 	}

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // process reads the name of a step that runs a process.
@@ -24,13 +24,15 @@ func (d *decoder) step(n source.Node) string { return d.oneOf(n, "step of this l
 func (d *decoder) sender(n source.Node) string {
 	name := d.process(n)
 	s, ok := d.sc.Step(name)
-	if ok && slices.Contains([]string{labs.RoleSetup, labs.RoleConsumer, labs.RoleInspectDB}, s.LoggedRole()) {
+	if ok && slices.Contains([]string{scenario.RoleSetup, scenario.RoleConsumer, scenario.RoleInspectDB}, s.LoggedRole()) {
 		d.At(n.Place, "the step %q is a %s and sends nothing", name, s.RoleName())
 	}
 	return name
 }
 
-func (d *decoder) lineKey(n source.Node) string { return d.oneOf(n, "key of a log line", labs.Keys()) }
+func (d *decoder) lineKey(n source.Node) string {
+	return d.oneOf(n, "key of a log line", scenario.Keys())
+}
 
 // pairs reads a line filter. Impossible values are rejected, because their count would always be
 // 0.
@@ -41,7 +43,7 @@ func (d *decoder) pairs(n source.Node) Pairs {
 	}
 	p := Pairs{}
 	for _, e := range n.Entries {
-		d.OneOf(e.Place, "key of a log line", e.Key, labs.Keys())
+		d.OneOf(e.Place, "key of a log line", e.Key, scenario.Keys())
 		p[e.Key] = d.valueOf(e.Key, e.Value)
 	}
 	return p
@@ -52,7 +54,7 @@ func (d *decoder) valueOf(key string, n source.Node) string {
 	known, what := d.says.Values[key], "value of "+key
 	switch key {
 	case "status":
-		if n.Text == labs.Sent {
+		if n.Text == scenario.Sent {
 			return d.says.Sent
 		}
 		what = "status word of this lab"
@@ -108,7 +110,7 @@ func (d *decoder) at(n source.Node) At {
 	at := At{}
 	d.mapping(n,
 		field{"step", true, into(&at.Step, d.step)},
-		field{"checkpoint", false, func(v source.Node) { at.Checkpoint = labs.CheckpointName(d.text(v)) }},
+		field{"checkpoint", false, func(v source.Node) { at.Checkpoint = scenario.CheckpointName(d.text(v)) }},
 		field{"message", false, into(&at.Message, d.message)})
 	d.recorded(n, at)
 	return at
@@ -130,7 +132,7 @@ func (d *decoder) recorded(n source.Node, at At) {
 	}
 }
 
-func (d *decoder) stops(s labs.Step) []string {
+func (d *decoder) stops(s scenario.Step) []string {
 	var names []string
 	for _, cp := range d.sc.Stops(s) {
 		names = append(names, string(cp))
@@ -164,7 +166,7 @@ func (d *decoder) roles(steps []string) []string {
 	for _, name := range steps {
 		if s, ok := d.sc.Step(name); ok && s.RoleName() != "" {
 			roles = append(roles, s.LoggedRole())
-		} else if name == labs.Sink {
+		} else if name == scenario.Sink {
 			roles = append(roles, name)
 		}
 	}
@@ -174,13 +176,13 @@ func (d *decoder) roles(steps []string) []string {
 // written rejects a claim about lines that the steps never write: the status belongs to other
 // roles, or the keys never occur in the same line.
 func (d *decoder) written(at source.Place, status string, keys, steps []string) {
-	roles, words := d.roles(steps), labs.Words()
+	roles, words := d.roles(steps), scenario.Words()
 	unknownStatus := status != "" && words[status].Meaning == ""
 	if len(roles) == 0 || unknownStatus {
 		return // reported elsewhere
 	}
 	var having []string
-	for _, name := range labs.WordNames() {
+	for _, name := range scenario.WordNames() {
 		w := words[name]
 		logs := slices.ContainsFunc(roles, func(r string) bool { return slices.Contains(w.Roles, r) })
 		if !slices.ContainsFunc(keys, func(k string) bool { return !slices.Contains(w.Keys, k) }) {
@@ -226,7 +228,7 @@ func (d *decoder) about(a Assertion, n source.Node) {
 	}
 	slices.Sort(asked)
 	asked = slices.DeleteFunc(slices.Compact(asked), func(k string) bool { return k == "" })
-	if slices.ContainsFunc(asked, func(k string) bool { return !slices.Contains(labs.Keys(), k) }) {
+	if slices.ContainsFunc(asked, func(k string) bool { return !slices.Contains(scenario.Keys(), k) }) {
 		return // already reported
 	}
 	at := n.Place

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // unreceived drops a key's received lines, as if the message was never delivered.
@@ -37,7 +37,7 @@ func TestCutLogs(t *testing.T) {
 		"inspect-db cut":     {file("inspect-db.out.txt", without("snapshot")), "inspect-db ended with exit 0, but its log does not end with snapshot: the log is truncated"},
 		"inspect-db emptied": {file("inspect-db.out.txt", func(string) string { return "" }), "inspect-db ended with exit 0, but its log does not end with snapshot: the log is truncated"},
 		"killed and emptied": {func(t *testing.T, dir string) {
-			edit(t, dir, func(r *evidence.Record) { r.Faults[0].How = labs.HowKill })
+			edit(t, dir, func(r *evidence.Record) { r.Faults[0].How = scenario.HowKill })
 			rewrite(t, dir, "consumer-run1.out.txt", func(string) string { return "" })
 		}, "the halt of consumer-run1 struck, but its log has no structured line: the log is truncated"},
 	} {

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // Entry is the result of the delivery check for a unit of work.
@@ -58,9 +58,9 @@ func done(l evidence.LogLine) bool {
 
 // workOf returns the message that a row belongs to and how often the message was applied. An
 // account balance is a multiple of the customer's order amount.
-func (j *judge) workOf(l evidence.LogLine) (of labs.Envelope, times int, err error) {
+func (j *judge) workOf(l evidence.LogLine) (of scenario.Envelope, times int, err error) {
 	if l.Get("table") == "orders" {
-		return labs.Envelope{MessageID: l.Get("messageId"), AggregateID: l.Get("aggregateId")}, 1, nil
+		return scenario.Envelope{MessageID: l.Get("messageId"), AggregateID: l.Get("aggregateId")}, 1, nil
 	}
 	customer, cents := l.Get("customerId"), int64(0)
 	for _, name := range slices.Sorted(maps.Keys(j.e.lab.Fixtures)) {
@@ -92,7 +92,7 @@ const errNoRows = notApplicable("inspect-db listed no rows")
 
 // workTable holds the entries of the delivery check by name.
 type workTable struct {
-	lab     *labs.Lab
+	lab     *scenario.Lab
 	entries map[string]*Entry
 }
 
@@ -275,8 +275,8 @@ func (j *judge) open() (open map[string]int64, total int64) {
 // unconfirmed returns the messages that producers may have sent before crashing. A producer sends
 // sequentially, so the only candidate is its first message without a logged confirm. A producer
 // that stopped between two sends has no candidate.
-func (j *judge) unconfirmed() []labs.Envelope {
-	var es []labs.Envelope
+func (j *judge) unconfirmed() []scenario.Envelope {
+	var es []scenario.Envelope
 	for _, s := range j.scenario.Steps {
 		log, _ := j.run.Step(s.Name)
 		confirmed := 0
@@ -320,12 +320,12 @@ func (j *judge) inspections() ([]evidence.StepLog, error) {
 	stores := map[string]evidence.StepLog{}
 	for _, s := range j.scenario.Steps {
 		log, ok := j.run.Step(s.Name)
-		inspected := s.RoleName() == labs.RoleInspectDB && ok && log.Wrote()
+		inspected := s.RoleName() == scenario.RoleInspectDB && ok && log.Wrote()
 		if !inspected {
 			continue
 		}
 		store := cmp.Or(j.record(s.Name).Store, j.scenario.StoreOf(s))
-		if !slices.ContainsFunc(j.scenario.Steps, func(c labs.Step) bool {
+		if !slices.ContainsFunc(j.scenario.Steps, func(c scenario.Step) bool {
 			return c.Consumes() && j.scenario.ConsumerOf(c).Store == store
 		}) {
 			continue // a producer's store

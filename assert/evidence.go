@@ -6,16 +6,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // judge evaluates an expected file against a run.
 type judge struct {
 	run      *evidence.Run
 	e        *Expected
-	scenario *labs.Scenario
+	scenario *scenario.Scenario
 	keyOf    map[string]string  // messageId to business key, from lines that have both
 	own      []evidence.LogLine // all well-formed structured lines, sorted by time
 	doubtful string             // why only exits can be judged; see doubt
@@ -80,7 +80,7 @@ func (j *judge) lines(in []string, where Pairs, from string) ([]evidence.LogLine
 		for _, l := range log.Lines {
 			excluded := !l.Own() || sent != nil && !sent[l.Get("messageId")]
 			switch {
-			case excluded, l.Get(labs.Builtin) != where[labs.Builtin]:
+			case excluded, l.Get(scenario.Builtin) != where[scenario.Builtin]:
 			case l.Has(where):
 				found = append(found, l)
 			case l.Has(untold) && j.again[place(l)]:
@@ -154,8 +154,8 @@ func (v Evidence) String() string {
 }
 
 // brief shortens a line for a timeline.
-func brief(l labs.Line) string {
-	short := labs.Line{Prefix: "-"}
+func brief(l scenario.Line) string {
+	short := scenario.Line{Prefix: "-"}
 	keys := []string{"aggregateId", "checkpoint", "attempt", "redelivered", "affected", "table", "state",
 		"business_rows", "processed_rows", "errorType", "error", "moment", "fault"}
 	if l.Has(Pairs{"status": "row", "table": "orders", "state": "PAID"}) && l.Get("customerId") == "" {
@@ -163,7 +163,7 @@ func brief(l labs.Line) string {
 	}
 	for _, key := range keys {
 		if v := l.Get(key); v != "" {
-			short.Pairs = append(short.Pairs, labs.Pair{Key: key, Value: v})
+			short.Pairs = append(short.Pairs, scenario.Pair{Key: key, Value: v})
 		}
 	}
 	return strings.TrimSpace(show(l.Get("status")) + strings.TrimPrefix(short.String(), "[-]"))

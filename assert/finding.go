@@ -3,7 +3,7 @@ package assert
 import (
 	"slices"
 
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
 )
 
 // Found returns the report of a run that has a finding. A finding depends on the history of the

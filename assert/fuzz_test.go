@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // No expected file causes a panic. A file is either rejected with a position, or can judge any

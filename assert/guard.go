@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // spoiled returns the reasons why the whole run is inconclusive, with evidence.
@@ -50,7 +50,7 @@ func (j *judge) faults() []string {
 	for _, s := range j.scenario.Steps {
 		for _, f := range s.Faults() {
 			if !slices.ContainsFunc(j.run.Record.Faults, func(r evidence.FaultRecord) bool {
-				return r.Step == s.Name && r.Kind == f.Kind && labs.CheckpointName(r.At) == string(f.At) && r.Message == f.Message
+				return r.Step == s.Name && r.Kind == f.Kind && scenario.CheckpointName(r.At) == string(f.At) && r.Message == f.Message
 			}) {
 				out = append(out, fmt.Sprintf("the %s of %s at %s%s is not in the record", f.Kind, s.Name, f.At, maybe(" for %s", f.Message)))
 			}
@@ -65,7 +65,7 @@ func (j *judge) escaped() []string {
 	var out []string
 	for _, s := range j.scenario.Steps {
 		autoAcks, err := j.lines([]string{s.Name}, Pairs{"status": "subscribed", "settled": "true"}, "")
-		acksManually := s.RoleName() == labs.RoleProgram && err == nil && len(autoAcks) == 0
+		acksManually := s.RoleName() == scenario.RoleProgram && err == nil && len(autoAcks) == 0
 		if !acksManually {
 			continue
 		}

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
 )
 
 // spoiling is a change that makes a passing run inconclusive.

@@ -16,26 +16,27 @@ import (
 	"github.com/mqlab/mqlab/brokers/pulsar"
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
 	"github.com/mqlab/mqlab/brokers/rocketmq"
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/expected"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 var update = flag.Bool("update", false, "write the golden reports")
 
 // read decodes an expected file for a lab.
-func read(l *labs.Lab, text string) (*Expected, error) {
+func read(l *scenario.Lab, text string) (*Expected, error) {
 	c := *l
 	c.Expected = source.File{Path: "x.yaml", Text: text}
 	return Read(&c, c.Vocabulary(rabbitmq.Driver{}))
 }
 
-func catalogue() *labs.Catalogue {
-	return labs.NewCatalogue(expected.Files(), registry())
+func catalogue() *scenario.Catalogue {
+	return scenario.NewCatalogue(labs.Files(), expected.Files(), registry())
 }
 
-func loadLab(t testing.TB, id string) *labs.Lab {
+func loadLab(t testing.TB, id string) *scenario.Lab {
 	t.Helper()
 	l, err := catalogue().Load(id)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // Each recorded run in testdata contains its golden report.
@@ -27,7 +27,7 @@ func TestRecordedRuns(t *testing.T) {
 			if got := r.Outcome(); got != want {
 				t.Errorf("outcome %s, want %s", got, want)
 			}
-			golden(t, filepath.Join(dir, labs.ReportFile), textOf(t, r))
+			golden(t, filepath.Join(dir, scenario.ReportFile), textOf(t, r))
 		})
 	}
 }

@@ -5,8 +5,8 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // key describes a key of an assertion: its help text, its decoder and its lab-independent schema.
@@ -44,7 +44,7 @@ func keys() []key {
 			return d.oneOf(v, "figure of this broker", d.says.Figures)
 		}), textSchema},
 		{"rows", "how many rows that inspect-db read have all these columns", func(d *decoder, a *Assertion, v source.Node) { a.Where = d.columns(v) }, columnsSchema},
-		{"effects", "how many lines of the sink have all these pairs", func(d *decoder, a *Assertion, v source.Node) { a.Where, a.In = d.effects(v), []string{labs.Sink} }, pairsSchema},
+		{"effects", "how many lines of the sink have all these pairs", func(d *decoder, a *Assertion, v source.Node) { a.Where, a.In = d.effects(v), []string{scenario.Sink} }, pairsSchema},
 		{"duration", "milliseconds between two lines", func(d *decoder, a *Assertion, v source.Node) { a.Span = d.span(v) }, spanSchema},
 		{deliveryCheck, "keys: whether every produced business key was handled exactly once", allKeys, only("keys")},
 		{"account", "the same as " + deliveryCheck, allKeys, only("keys")},

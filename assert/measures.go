@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
 )
 
 // deliveryCheck is a synonym of the measure "account". Decoded assertions always use "account".

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // sentences explains each unit of work that was not done exactly once, with the cause if the logs
@@ -50,7 +50,7 @@ func (j *judge) sentences(predicted bool) []string {
 // handled returns the consumers' lines about a unit of work, sorted by time.
 func (j *judge) handled(key string) []evidence.LogLine {
 	return slices.DeleteFunc(slices.Clone(j.own), func(l evidence.LogLine) bool {
-		return l.Prefix != "consumer" || l.Get(labs.Builtin) != "" || j.about(l) != key
+		return l.Prefix != "consumer" || l.Get(scenario.Builtin) != "" || j.about(l) != key
 	})
 }
 
@@ -61,7 +61,7 @@ func (j *judge) whyLost(key string) string {
 	crashed := anyLine(func(l evidence.LogLine) bool { return j.died(l.Step) })
 	ackFirst := anyLine(func(l evidence.LogLine) bool {
 		s, _ := j.scenario.Step(l.Step)
-		return labs.Designs()[j.scenario.ConsumerOf(s).Design].AcksFirst()
+		return scenario.Designs()[j.scenario.ConsumerOf(s).Design].AcksFirst()
 	})
 	ackedAgain := has("acknowledged") && j.again[place(lines[max(0, len(lines)-2)])]
 	switch {

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // namePattern matches assertion names like crashExitCode, consumer-run2.exitCode and
@@ -17,9 +17,9 @@ const namePattern = `^[A-Za-z0-9][A-Za-z0-9._:/-]*$`
 // decoder turns a file's nodes into assertions and gathers the mistakes.
 type decoder struct {
 	source.Mistakes
-	lab  *labs.Lab
-	sc   *labs.Scenario
-	says *labs.Vocabulary
+	lab  *scenario.Lab
+	sc   *scenario.Scenario
+	says *scenario.Vocabulary
 	keys []key // cached result of keys()
 }
 

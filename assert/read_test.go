@@ -10,15 +10,15 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // crashLab is consumer-crash with an added broker inspection.
-func crashLab(t testing.TB) *labs.Lab {
+func crashLab(t testing.TB) *scenario.Lab {
 	t.Helper()
 	l := loadLab(t, "rabbitmq/consumer-crash")
-	l.Scenario.Steps = append(l.Scenario.Steps, labs.Step{Name: "look", Inspect: "broker"})
+	l.Scenario.Steps = append(l.Scenario.Steps, scenario.Step{Name: "look", Inspect: "broker"})
 	return l
 }
 
@@ -54,7 +54,7 @@ d: {sequence: attempt, in: [consumer-run1], want: [1, "2", true]}
 // A fixture's name may differ from its business key.
 func TestFixtureKeys(t *testing.T) {
 	l := crashLab(t)
-	l.Fixtures["poison-message"] = labs.Fixture{Name: "poison-message", Envelope: labs.Envelope{MessageID: "poison", AggregateID: "order-poison"}}
+	l.Fixtures["poison-message"] = scenario.Fixture{Name: "poison-message", Envelope: scenario.Envelope{MessageID: "poison", AggregateID: "order-poison"}}
 	e, err := read(l, "a: {account: keys, want: {lost: [poison-message, order-1001]}}")
 	if err != nil {
 		t.Fatal(err)

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // shownLines limits timelines and counted lines in the text report. The JSON report has all lines.
@@ -203,7 +203,7 @@ func (r *Report) Seal(folder *evidence.Folder) error {
 	r.Dir = "." // the folder is about to be renamed
 	data, err := json.MarshalIndent(r, "", " ")
 	err = errors.Join(err, folder.WriteFile(evidence.VerdictFile, append(data, '\n')),
-		r.Text(&text), folder.WriteFile(labs.ReportFile, text.Bytes()), folder.Seal())
+		r.Text(&text), folder.WriteFile(scenario.ReportFile, text.Bytes()), folder.Seal())
 	r.Dir = folder.Dir()
 	return err
 }

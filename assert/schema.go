@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // Schema returns the JSON Schema of an expected file, derived from the tables of measures and
@@ -55,8 +55,8 @@ func (m measure) schema() *jsonschema.Schema {
 // pairsSchema returns the schema of a line filter.
 func pairsSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "object", MinProperties: jsonschema.Ptr(1),
-		PropertyNames: &jsonschema.Schema{Enum: labs.Enum(labs.Keys())}, AdditionalProperties: scalarSchema(),
-		Properties: map[string]*jsonschema.Schema{"status": {Enum: labs.Enum(labs.StatusNames())},
+		PropertyNames: &jsonschema.Schema{Enum: scenario.Enum(scenario.Keys())}, AdditionalProperties: scalarSchema(),
+		Properties: map[string]*jsonschema.Schema{"status": {Enum: scenario.Enum(scenario.StatusNames())},
 			// YAML writes true and false without quotes.
 			"redelivered": {Enum: []any{"true", "false", "unknown", true, false}}}}
 }
@@ -70,7 +70,7 @@ func columnsSchema() *jsonschema.Schema {
 
 func spanSchema() *jsonschema.Schema {
 	mark := object([]string{"step", "status"}, map[string]*jsonschema.Schema{
-		"step": textSchema(), "status": {Enum: labs.Enum(labs.StatusNames())}, "message": textSchema()})
+		"step": textSchema(), "status": {Enum: scenario.Enum(scenario.StatusNames())}, "message": textSchema()})
 	return object([]string{"from", "to"}, map[string]*jsonschema.Schema{"from": mark, "to": mark})
 }
 
@@ -149,6 +149,8 @@ func scalarSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Types: []string{"string", "number", "boolean"}, MinLength: jsonschema.Ptr(1)}
 }
 
-func lineKeySchema() *jsonschema.Schema { return &jsonschema.Schema{Enum: labs.Enum(labs.Keys())} }
+func lineKeySchema() *jsonschema.Schema {
+	return &jsonschema.Schema{Enum: scenario.Enum(scenario.Keys())}
+}
 
 func never() *jsonschema.Schema { return &jsonschema.Schema{Not: &jsonschema.Schema{}} }

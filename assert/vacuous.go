@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // beyond is larger than any measured value.

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // Want is the expected value: Value, anything but Value if Not is set, or a number between Min and

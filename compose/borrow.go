@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/process"
 )
 
 // A test never shares a broker with real messages. Of a broker at a URL, it borrows a private part, or else the whole

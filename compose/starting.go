@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/process"
 )
 
 const (

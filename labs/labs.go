@@ -1,6 +1,13 @@
-// Package labs defines the lab language: the scenario model, its validation, the catalogue of
-// labs, and the grammar and vocabulary of log lines.
-//
-// The package is independent of any broker. Validation reads a broker's keys and features from a
-// brokers.Driver and needs no connection.
+// Package labs embeds the built-in labs and their messages. Package scenario reads the files, and package runner runs them.
 package labs
+
+import (
+	"embed"
+	"io/fs"
+)
+
+//go:embed */*.yaml messages/*.json
+var files embed.FS
+
+// Files returns any/NAME.yaml, BROKER/NAME.yaml and messages/*.json. Files in deeper folders are not embedded.
+func Files() fs.FS { return files }

@@ -8,7 +8,7 @@ read -ra brokers <<<"${BROKERS//,/ }"
 
 # A downloaded action has no commit, so its files identify the executable.
 fingerprint() {
-  (cd "$source" && find go.mod go.sum assert brokers cmd compose expected gate internal labs -type f -print0 |
+  (cd "$source" && find go.mod go.sum assert brokers cmd compose evidence expected gate internal labs observe report sandbox scenario servicetest -type f -print0 |
     LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c1-16)
 }
 

@@ -61,8 +61,8 @@ go build -o "$work" ./cmd/mqlab ./cmd/mqlab/internal/corpus
 full env CGO_ENABLED=1 go build -race -o "$mqlab-race" ./cmd/mqlab
 beside lint timeout 2h nice -n 19 scripts/lint.sh # uses the CPU while the tests wait
 
-# The real programs of labs/explore are sensitive to timing, so no other test or broker may run beside them.
-MQLAB_TEST_LOAD=$full step "go test: the engine" race_test ./labs/explore
+# The real programs of servicetest are sensitive to timing, so no other test or broker may run beside them.
+MQLAB_TEST_LOAD=$full step "go test: the engine" race_test ./servicetest
 designs='^Test(Score|DesignsAsPrograms)$' # would starve the other tests of their package
 full step "go test: all designs" cli_test -run "$designs" ./cmd/mqlab
 # The race detector adds 0.1 s per process, and the runner is the same for every broker.
@@ -78,7 +78,7 @@ beside "go test: the manual" race_test -parallel 4 ./docs/examples # mostly wait
 full wait $! || true # all guides together would starve the other tests; collect reports the result
 step "go test: cmd/mqlab" cli_test -skip "$designs" ./cmd/mqlab
 beside "corpus: a few cases" few_cases
-step "go test: other packages" race_test -p 3 -parallel 4 -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|labs/explore|docs/examples)$')
+step "go test: other packages" race_test -p 3 -parallel 4 -skip '/ten-thousand|//ten-thousand' $(go list ./... | grep -vE '/(cmd/mqlab|servicetest|docs/examples)$')
 # On a real broker, a single queue type or subscription type covers the driver.
 many='Conformance/ten-thousand|Conformance/(quorum|exclusive)/ten-thousand|Conformance$/shared/ten-thousand'
 GOMAXPROCS=1 full step "go test: 10,000 messages" go_test -p 2 -run "$many" $(printf './brokers/%s\n' $products)

@@ -15,10 +15,10 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
-	"github.com/mqlab/mqlab/cmd/mqlab/scheduler"
-	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/compose/native"
+	"github.com/mqlab/mqlab/labs/scheduler"
+	"github.com/mqlab/mqlab/report/testreport"
 )
 
 // version is mqlab's version. The linker may override the value.

@@ -15,13 +15,13 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/cmd/mqlab/page"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/report/page"
+	"github.com/mqlab/mqlab/report/testreport"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
+	"github.com/mqlab/mqlab/servicetest/history"
 )
 
 func (a *app) assertCommand() *cobra.Command {
@@ -139,7 +139,7 @@ func (a *app) judge(run *evidence.Run) (r page.Run, err error) {
 }
 
 // labOf returns the lab recorded in the run, or the catalogue's lab if the run has no record.
-func (a *app) labOf(run *evidence.Run) (*labs.Lab, error) {
+func (a *app) labOf(run *evidence.Run) (*scenario.Lab, error) {
 	if run.Record != nil {
 		return evidence.Recorded(run.Record, products.Registry())
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // If a shared broker dies, only the current run may lack a verdict. Later runs get a new
@@ -156,7 +156,7 @@ func TestUnstable(t *testing.T) {
 	a := newApp(&out, io.Discard)
 	var rounds []*result
 	for n, o := range []assert.Outcome{assert.Held, assert.Violated, assert.Held} {
-		rounds = append(rounds, &result{job: job{lab: &labs.Lab{ID: "x/y", Product: "x"}, round: n + 1}, code: exit.CodeOf(o), dir: fmt.Sprintf("runs/%d", n+1),
+		rounds = append(rounds, &result{job: job{lab: &scenario.Lab{ID: "x/y", Product: "x"}, round: n + 1}, code: exit.CodeOf(o), dir: fmt.Sprintf("runs/%d", n+1),
 			report: &assert.Report{Results: []assert.Result{{Name: "n", Outcome: o}}}})
 	}
 	if err := a.conclude(rounds, runFlags{}); exit.Code(err) != exit.Violated {

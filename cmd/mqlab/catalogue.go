@@ -14,15 +14,16 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/expected"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // find loads labs by name, glob or file path, and joins their errors.
-func find(c *labs.Catalogue, names []string) ([]*labs.Lab, error) {
-	var found []*labs.Lab
+func find(c *scenario.Catalogue, names []string) ([]*scenario.Lab, error) {
+	var found []*scenario.Lab
 	var errs []error
 	var globs []string
-	add := func(l []*labs.Lab, err error) { found, errs = append(found, l...), append(errs, err) }
+	add := func(l []*scenario.Lab, err error) { found, errs = append(found, l...), append(errs, err) }
 	for _, name := range names {
 		if isFilePath(name) {
 			add(c.LoadFile(name))
@@ -49,7 +50,7 @@ func isFilePath(name string) bool {
 }
 
 // read validates a lab and parses its expected file.
-func read(l *labs.Lab) (*assert.Expected, error) {
+func read(l *scenario.Lab) (*assert.Expected, error) {
 	d, err := products.DriverOf(l.Product)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w (a lab file outside a broker's folder must set `product: NAME`)", l.File.Path, err)
@@ -72,8 +73,8 @@ func (a *app) labNames(*cobra.Command, []string, string) ([]string, cobra.ShellC
 	return names, cobra.ShellCompDirectiveDefault // also complete file names: any file can hold a lab
 }
 
-func (a *app) catalogue() (*labs.Catalogue, error) {
-	c := labs.NewCatalogue(expected.Files(), products.Registry())
+func (a *app) catalogue() (*scenario.Catalogue, error) {
+	c := scenario.NewCatalogue(labs.Files(), expected.Files(), products.Registry())
 	if a.labsDir == "" {
 		return c, nil
 	}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 func (a *app) checkCommand() *cobra.Command {
@@ -46,7 +46,7 @@ func (a *app) checkCommand() *cobra.Command {
 }
 
 // toCheck reads the labs of a folder, of a file or of the catalogue.
-func (a *app) toCheck(name string) ([]*labs.Lab, error) {
+func (a *app) toCheck(name string) ([]*scenario.Lab, error) {
 	if st, err := os.Stat(name); err == nil && st.IsDir() {
 		before := a.labsDir
 		defer func() { a.labsDir = before }()

@@ -16,11 +16,11 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose/database"
-	"github.com/mqlab/mqlab/gate/tracer"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/observe/tracer"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // TestDesignsAsPrograms runs `mqlab test` on each built-in design as an unmodified program.
@@ -34,7 +34,7 @@ func TestDesignsAsPrograms(t *testing.T) {
 	if err := tracer.Check(); err != nil {
 		t.Skip(err)
 	}
-	names := slices.Sorted(maps.Keys(labs.Designs()))
+	names := slices.Sorted(maps.Keys(scenario.Designs()))
 	rows := make([]string, len(names))
 	t.Cleanup(func() { // runs after the parallel subtests
 		const page = "docs/reference/score.md"
@@ -88,7 +88,7 @@ func scoreDesign(t *testing.T, name string) (row string) {
 	if wrong && !want.condition {
 		wantCode, verdict = exit.Violated, "NOT SAFE"
 	}
-	if wrong != labs.Designs()[name].Wrong || code != wantCode || !strings.HasPrefix(d.Test.Summary, verdict+": ") {
+	if wrong != scenario.Designs()[name].Wrong || code != wantCode || !strings.HasPrefix(d.Test.Summary, verdict+": ") {
 		t.Fatalf("want %s, and an entry in flaws for each wrong design", verdict)
 	}
 	shown := false
@@ -113,7 +113,7 @@ func scoreDesign(t *testing.T, name string) (row string) {
 // completeTestOf is testOf with the seed, the probe and the servers that a design needs.
 func (m *mqlab) completeTestOf(design string) []string {
 	m.t.Helper()
-	args, d := m.testOf(design), labs.Designs()[design]
+	args, d := m.testOf(design), scenario.Designs()[design]
 	add := func(flag, value string) { args = slices.Insert(args, 1, flag, value) }
 	probe := func(text string) { args[slices.Index(args, "--probe")+1] = text }
 	if d.Seeded {
@@ -124,18 +124,18 @@ func (m *mqlab) completeTestOf(design string) []string {
 	switch {
 	case d.Affects():
 		sink := effects(m.t)
-		add("--env", labs.EnvSink+"="+sink)
+		add("--env", scenario.EnvSink+"="+sink)
 		add("--probe", sink)
 	case design == "account-flow", design == "balance-only":
 		probe("orders.db: SELECT customer_id, balance_cents / 100 AS times FROM accounts")
 	}
-	if d.Markers == labs.Redis {
-		redis, err := database.Open(m.t.Context(), labs.Redis, "", "")
+	if d.Markers == scenario.Redis {
+		redis, err := database.Open(m.t.Context(), scenario.Redis, "", "")
 		if err != nil {
 			m.t.Fatal(err)
 		}
 		m.t.Cleanup(func() { redis.Close(context.WithoutCancel(m.t.Context())) }) //nolint:errcheck // the test is over
-		add("--env", labs.EnvDatabase(labs.Redis)+"="+redis.Address)
+		add("--env", scenario.EnvDatabase(scenario.Redis)+"="+redis.Address)
 	}
 	return args
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 const (
@@ -105,7 +105,7 @@ func cataloguePage(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	brokersOf, example := map[string][]string{}, map[string]*labs.Lab{}
+	brokersOf, example := map[string][]string{}, map[string]*scenario.Lab{}
 	for _, id := range ids {
 		l, err := c.Load(id)
 		if err != nil {
@@ -126,7 +126,7 @@ func cataloguePage(t *testing.T) string {
 }
 
 // expectedOrders describes the result that a lab expects from the delivery check.
-func expectedOrders(t *testing.T, l *labs.Lab) string {
+func expectedOrders(t *testing.T, l *scenario.Lab) string {
 	t.Helper()
 	e, err := read(l)
 	if err != nil {

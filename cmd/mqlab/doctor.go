@@ -10,10 +10,10 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose"
-	"github.com/mqlab/mqlab/gate/tracer"
-	"github.com/mqlab/mqlab/labs/explore"
+	"github.com/mqlab/mqlab/observe/tracer"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/servicetest"
 )
 
 // diagnosed is the state of a provider for a product.
@@ -66,7 +66,7 @@ func (a *app) doctor(ctx context.Context, names []string, asJSON bool) error {
 	if whole {
 		fmt.Fprint(w, "\n"+verdictTable(tracer.Check(), checkContainers(ctx, o))) //nolint:errcheck // as above
 		fmt.Fprintln(w, "\nSANDBOX\tSTATE")                                       //nolint:errcheck // as above
-		for _, part := range explore.SandboxParts(ctx) {
+		for _, part := range servicetest.SandboxParts(ctx) {
 			fmt.Fprintf(w, "%s\t%s\n", part[0], part[1]) //nolint:errcheck // as above
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // wrongFlag adds a pointer to --help to a flag error, and suggests similar names for an unknown flag.

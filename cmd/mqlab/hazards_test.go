@@ -10,13 +10,13 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/labs/fault"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/scenario/fault"
 )
 
 func savedHistory(t *testing.T, name string) string {
 	t.Helper()
-	path, err := filepath.Abs("../../assert/verdict/testdata/" + name + ".json")
+	path, err := filepath.Abs("../../servicetest/verdict/testdata/" + name + ".json")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/helptext"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // topics returns the help pages that belong to no command. Each page is rendered on demand.
@@ -32,7 +32,7 @@ func (a *app) topics() []*cobra.Command {
 }
 
 // example returns the lab shown on the scenario and expected pages.
-func (a *app) example() (*labs.Lab, error) {
+func (a *app) example() (*scenario.Lab, error) {
 	c, err := a.catalogue()
 	if err != nil {
 		return nil, err

@@ -14,9 +14,9 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // listed is an item of `mqlab list --json`.
@@ -108,7 +108,7 @@ func (a *app) listed(globs []string) (list []listed, broken, err error) {
 }
 
 // known returns an error if no driver exists for the lab's broker.
-func known(l *labs.Lab) error {
+func known(l *scenario.Lab) error {
 	if _, err := products.Registry().Driver(l.Product); err != nil {
 		return fmt.Errorf("%s: %w", l.File.Path, err)
 	}

@@ -12,8 +12,8 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
-	"github.com/mqlab/mqlab/cmd/mqlab/role"
 	"github.com/mqlab/mqlab/cmd/mqlab/start"
+	"github.com/mqlab/mqlab/labs/role"
 )
 
 func main() {

@@ -10,9 +10,9 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/report/testreport"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 func (a *app) mergeCommand() *cobra.Command {

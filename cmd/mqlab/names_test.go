@@ -21,7 +21,7 @@ func TestNames(t *testing.T) {
 	names := strings.Join(products.Registry().Names(), "|")
 	named := regexp.MustCompile("(?i)" + names)
 	home := regexp.MustCompile(`^(brokers/(standin|wire)/\w+/|(brokers|compose)/(` + names + `)/|docs/examples/|cmd/mqlab/internal/corpus/testdata/|cmd/mqlab/internal/products/products\.go$)`)
-	const root, clientLibraries = "../..", "assert/verdict/settings.go"
+	const root, clientLibraries = "../..", "servicetest/verdict/settings.go"
 	seen := 0
 	err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
 		file, _ := filepath.Rel(root, path)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 func (a *app) newCommand() *cobra.Command {
@@ -35,7 +35,7 @@ func (a *app) writeLab(id, from string) error {
 	if _, err := products.Registry().Driver(product); err != nil {
 		return exit.Usagef("a lab name must be BROKER/NAME, such as kafka/my-crash: %w", err)
 	}
-	if name != labs.Kebab(name) {
+	if name != scenario.Kebab(name) {
 		return exit.Usagef("the NAME in BROKER/NAME must be kebab-case, such as my-crash, not %q", name)
 	}
 	if from == "" {

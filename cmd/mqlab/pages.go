@@ -9,13 +9,14 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
-	"github.com/mqlab/mqlab/cmd/mqlab/page"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/expected"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/report/page"
+	"github.com/mqlab/mqlab/report/testreport"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // load reads and judges a run folder, which may be incomplete.
@@ -28,14 +29,14 @@ func (a *app) load(dir string) (page.Run, error) {
 	if err != nil {
 		return r, fmt.Errorf("read the run in %s: %w", dir, err)
 	}
-	own, err := labs.NewCatalogue(expected.Files(), products.Registry()).Load(r.Lab.ID)
+	own, err := scenario.NewCatalogue(labs.Files(), expected.Files(), products.Registry()).Load(r.Lab.ID)
 	r.BuiltIn = err == nil && isBuiltIn(r.Lab, own)
 	return r, nil
 }
 
 // isBuiltIn reports whether a saved run had the scenario of the built-in lab. Older runs name a
 // file in the broker's folder, even if the built-in file is shared today.
-func isBuiltIn(saved, builtIn *labs.Lab) bool {
+func isBuiltIn(saved, builtIn *scenario.Lab) bool {
 	samePath := saved.File.Path == builtIn.File.Path || saved.File.Path == "labs/"+builtIn.ID+".yaml"
 	return samePath && source.Encode(saved.Scenario) == source.Encode(builtIn.Scenario)
 }
@@ -98,7 +99,7 @@ func (a *app) writeHistory(t *testreport.Test, file string, html bool) error {
 }
 
 // writeTest writes the report of a test. l has the test's settings, and runs the evidence of each finding.
-func (a *app) writeTest(d *report.Document, l *labs.Lab, runs []page.Run, file string, html bool) error {
+func (a *app) writeTest(d *report.Document, l *scenario.Lab, runs []page.Run, file string, html bool) error {
 	driver, err := products.DriverOf(l.Product)
 	if err != nil {
 		return exit.EnvironmentError(err)

@@ -12,11 +12,12 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/cmd/mqlab/role"
 	"github.com/mqlab/mqlab/expected"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs/role"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // roleMain runs `mqlab role`, the process of a step. Every run starts about five roles, so
@@ -24,12 +25,12 @@ import (
 func roleMain(ctx context.Context, args []string, protocol func(product string) *wire.Protocol) (int, error) {
 	if len(args) == 0 || strings.HasPrefix(args[0], "-") {
 		return 0, fmt.Errorf("usage: %s=URL mqlab role ROLE --lab BROKER/NAME [--step STEP] [--store DIR] [--received N]; roles: %s",
-			role.EnvBroker, strings.Join(labs.Roles(), ", "))
+			role.EnvBroker, strings.Join(scenario.Roles(), ", "))
 	}
-	o := role.Options{Role: args[0], Registry: products.Registry(), Protocol: protocol, Catalogue: labs.NewCatalogue(expected.Files(), products.Registry()),
+	o := role.Options{Role: args[0], Registry: products.Registry(), Protocol: protocol, Catalogue: scenario.NewCatalogue(labs.Files(), expected.Files(), products.Registry()),
 		Out: os.Stdout, Err: os.Stderr, Exit: os.Exit}
-	if !slices.Contains(labs.Roles(), o.Role) {
-		return 0, fmt.Errorf("no role is named %q%s", o.Role, source.Nearest(o.Role, labs.Roles()))
+	if !slices.Contains(scenario.Roles(), o.Role) {
+		return 0, fmt.Errorf("no role is named %q%s", o.Role, source.Nearest(o.Role, scenario.Roles()))
 	}
 	fs := flag.NewFlagSet("mqlab role "+o.Role, flag.ContinueOnError)
 	fs.StringVar(&o.Lab, "lab", "", "the lab, as `BROKER/NAME`")
@@ -50,9 +51,9 @@ func roleMain(ctx context.Context, args []string, protocol func(product string) 
 		}
 		o.Catalogue = c
 	}
-	o.Sink, o.Databases = os.Getenv(labs.EnvSink), map[string]string{}
-	for _, name := range labs.Databases() {
-		o.Databases[name] = os.Getenv(labs.EnvDatabase(name))
+	o.Sink, o.Databases = os.Getenv(scenario.EnvSink), map[string]string{}
+	for _, name := range scenario.Databases() {
+		o.Databases[name] = os.Getenv(scenario.EnvDatabase(name))
 	}
 	if url := os.Getenv(role.EnvBroker); url != "" {
 		a, err := brokers.ParseAddress(url)
@@ -68,7 +69,7 @@ func roleMain(ctx context.Context, args []string, protocol func(product string) 
 func (a *app) roleCommand() *cobra.Command {
 	return &cobra.Command{Use: "role ROLE --lab BROKER/NAME", Short: "run a single process of a lab manually",
 		Long: fmt.Sprintf("role runs a single process of a lab against the broker in %s. Unlike in `mqlab run`,\nthe process stops at no checkpoint, and names on the broker get no run ID by default.\n\nRoles: %s.\n`mqlab role ROLE --help` lists the flags.",
-			labs.EnvBroker, strings.Join(labs.Roles(), ", ")),
+			scenario.EnvBroker, strings.Join(scenario.Roles(), ", ")),
 		Example: "  mqlab broker up rabbitmq\n  mqlab role setup --lab rabbitmq/basic\n  mqlab role consumer --lab rabbitmq/basic",
 		RunE:    func(c *cobra.Command, _ []string) error { return c.Help() }}
 }

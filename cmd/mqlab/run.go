@@ -10,12 +10,12 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/cmd/mqlab/page"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/gate"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/report/page"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // runFlags are the flags of `mqlab run`.
@@ -29,7 +29,7 @@ type runFlags struct {
 	shard    report.Shard
 	keep     bool
 	evidence bool
-	change   labs.Change
+	change   scenario.Change
 	at       string
 }
 
@@ -58,8 +58,8 @@ func (a *app) runCommand() *cobra.Command {
 	c.Flags().StringVar(&f.change.Design, "design", "", "use consumer design `DESIGN` instead of the lab's (see mqlab help designs)")
 	c.Flags().StringVar(&f.at, "at", "", "inject the lab's fault at `CHECKPOINT` instead (see mqlab help checkpoints)")
 	c.Flags().StringVar(&f.change.Hold, "hold", "", "pause consumers at `CHECKPOINT[:MESSAGE]` (or any) and ask how to continue")
-	c.RegisterFlagCompletionFunc("design", cobra.FixedCompletions(labs.DesignNames(), cobra.ShellCompDirectiveNoFileComp)) //nolint:errcheck // the flag exists
-	checkpoints := []string{labs.HoldAny}
+	c.RegisterFlagCompletionFunc("design", cobra.FixedCompletions(scenario.DesignNames(), cobra.ShellCompDirectiveNoFileComp)) //nolint:errcheck // the flag exists
+	checkpoints := []string{scenario.HoldAny}
 	for _, cp := range gate.Checkpoints() {
 		checkpoints = append(checkpoints, string(cp))
 	}
@@ -86,7 +86,7 @@ func (f *runFlags) resolve() error {
 	if f.at != "" {
 		cp, err := gate.ParseCheckpoint(f.at)
 		if err != nil {
-			return exit.Usagef("--at: %w%s", err, source.Nearest(f.at, labs.CheckpointNames()))
+			return exit.Usagef("--at: %w%s", err, source.Nearest(f.at, scenario.CheckpointNames()))
 		}
 		f.change.At = cp
 	}

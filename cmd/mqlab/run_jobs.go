@@ -8,18 +8,18 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
-	"github.com/mqlab/mqlab/cmd/mqlab/scheduler"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/compose/native"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/labs/runner"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/labs/scheduler"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // job is a single run of a lab.
 type job struct {
-	lab      *labs.Lab
+	lab      *scenario.Lab
 	expected *assert.Expected
 	round    int
 }
@@ -78,7 +78,7 @@ func (a *app) poolFor(jobs []job, o *compose.Opener, choices []compose.Choice, f
 // runAll runs up to f.parallel jobs at a time and prints each result as the job ends. The result of
 // a job is nil if an interruption came before its start.
 func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, p *scheduler.Pool) []*result {
-	results, all := make([]*result, len(jobs)), make([]*labs.Lab, len(jobs))
+	results, all := make([]*result, len(jobs)), make([]*scenario.Lab, len(jobs))
 	for i, j := range jobs {
 		all[i] = j.lab
 	}
@@ -161,7 +161,7 @@ func (r *result) failed(ctx context.Context, err error) *result {
 }
 
 // execute runs a lab's steps or its test.
-func (a *app) execute(ctx context.Context, o *compose.Opener, r *runner.Runner, l *labs.Lab) (*evidence.Folder, error) {
+func (a *app) execute(ctx context.Context, o *compose.Opener, r *runner.Runner, l *scenario.Lab) (*evidence.Folder, error) {
 	if l.Scenario.Test == nil {
 		return r.Run(ctx, l)
 	}

@@ -5,14 +5,14 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/report/timeline"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // watch returns the observer of a run. The observer prints the timeline on a terminal, and
 // otherwise a line for each finished step.
-func (a *app) watch(l *labs.Lab) func(evidence.Moment) {
+func (a *app) watch(l *scenario.Lab) func(evidence.Moment) {
 	screen, terminal := timeline.ScreenOf(a.Err)
 	d, err := products.DriverOf(l.Product)
 	if terminal && err == nil {

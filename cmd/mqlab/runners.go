@@ -8,13 +8,13 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/interactive"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/cmd/mqlab/scheduler"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/compose/container"
 	"github.com/mqlab/mqlab/compose/database"
 	"github.com/mqlab/mqlab/compose/native"
-	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/runner"
+	"github.com/mqlab/mqlab/labs/scheduler"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // newPool returns the brokers for the runs of a command. With showSteps, a run prints its steps and
@@ -47,16 +47,16 @@ func (a *app) newPool(o *compose.Opener, choices []compose.Choice, f runFlags, s
 
 // openDatabase connects to the database named in the environment, or starts a database for the run.
 func openDatabase(ctx context.Context, name, prefix string) (runner.Database, error) {
-	d, err := database.Open(ctx, name, os.Getenv(labs.EnvDatabase(name)), prefix)
+	d, err := database.Open(ctx, name, os.Getenv(scenario.EnvDatabase(name)), prefix)
 	return runner.Database(d), err
 }
 
 func noDatabase(name string) string {
-	if os.Getenv(labs.EnvDatabase(name)) != "" {
+	if os.Getenv(scenario.EnvDatabase(name)) != "" {
 		return ""
 	}
 	if why := database.Missing(name); why != "" {
-		return why + ", and " + labs.EnvDatabase(name) + " is not set"
+		return why + ", and " + scenario.EnvDatabase(name) + " is not set"
 	}
 	return ""
 }
@@ -65,7 +65,7 @@ func noDatabase(name string) string {
 func roleEnv() []string {
 	var env []string
 	for _, kv := range os.Environ() {
-		if name, _, _ := bytes.Cut([]byte(kv), []byte("=")); string(name) != compose.EnvChoice && string(name) != labs.EnvBroker {
+		if name, _, _ := bytes.Cut([]byte(kv), []byte("=")); string(name) != compose.EnvChoice && string(name) != scenario.EnvBroker {
 			env = append(env, kv)
 		}
 	}

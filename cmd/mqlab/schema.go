@@ -11,10 +11,10 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 func (a *app) schemaCommand() *cobra.Command {
@@ -35,15 +35,15 @@ func (a *app) schemaCommand() *cobra.Command {
 		}}
 }
 
-// schemaOf returns the schema of a file format. product is a broker, labs.Any or empty.
+// schemaOf returns the schema of a file format. product is a broker, scenario.Any or empty.
 func schemaOf(format, product string) (b []byte, err error) {
 	p, known := products.Named(product)
-	general := product == "" || product == labs.Any
+	general := product == "" || product == scenario.Any
 	switch {
 	case format == "scenario" && general:
-		b, err = labs.Schema(products.Drivers()...)
+		b, err = scenario.Schema(products.Drivers()...)
 	case format == "scenario" && known:
-		b, err = labs.Schema(p.Driver)
+		b, err = scenario.Schema(p.Driver)
 	case format == "scenario":
 		return nil, exit.Usagef("no broker is named %q%s", product, source.Nearest(product, products.Registry().Names()))
 	case format == "expected" && general:
@@ -57,8 +57,8 @@ func schemaOf(format, product string) (b []byte, err error) {
 	default:
 		b, err = evidence.Schema(format)
 	}
-	if err == nil && product == labs.Any {
-		b, err = labs.SharedSchema(b, products.Registry().Names())
+	if err == nil && product == scenario.Any {
+		b, err = scenario.SharedSchema(b, products.Registry().Names())
 	}
 	if err != nil {
 		return nil, exit.EnvironmentError(err)

@@ -12,9 +12,9 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/gate"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // TestScore crashes every design at each of its checkpoints, on every simulated broker.
@@ -28,7 +28,7 @@ func TestScore(t *testing.T) {
 	m := newMqlab(t)
 	designOf := map[string]string{} // by lab
 	for _, p := range products.All() {
-		for name, d := range labs.Designs() {
+		for name, d := range scenario.Designs() {
 			if !d.Wrong { // a correct design must survive all crashes in a single lab
 				designOf[m.writeCrashLab(p.Driver, name, d.First...)] = name
 				continue
@@ -55,7 +55,7 @@ func TestScore(t *testing.T) {
 			t.Errorf("%s has no verdict: %s%s", r.Lab, r.Error, r.Skip)
 		case r.Outcome != assert.Held && r.Outcome != assert.Violated:
 			t.Errorf("%s is %s", r.Lab, r.Report.Sum())
-		case labs.Designs()[name].Wrong:
+		case scenario.Designs()[name].Wrong:
 			caught[product+" "+name] = caught[product+" "+name] || r.Outcome == assert.Violated
 		case r.Outcome == assert.Violated:
 			falseAlarms[product]++
@@ -73,7 +73,7 @@ func TestScore(t *testing.T) {
 				caught[product+" "+name] = true
 			}
 		}
-		for name, d := range labs.Designs() {
+		for name, d := range scenario.Designs() {
 			if !d.Wrong {
 				continue
 			}

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mqlab/mqlab/gate/tracer"
+	"github.com/mqlab/mqlab/observe/tracer"
 
 	"github.com/rogpeppe/go-internal/testscript"
 

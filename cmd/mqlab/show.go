@@ -9,14 +9,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
-	"github.com/mqlab/mqlab/cmd/mqlab/page"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
-	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
 	"github.com/mqlab/mqlab/internal/textfile"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/migrate"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/report/page"
+	"github.com/mqlab/mqlab/report/testreport"
+	"github.com/mqlab/mqlab/report/timeline"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/servicetest/history"
+	"github.com/mqlab/mqlab/servicetest/migrate"
 )
 
 // nearestTwin is the value of --twin when no lab is given.
@@ -69,7 +69,7 @@ func (a *app) showCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) showLab(screen timeline.Screen, c *labs.Catalogue, l *labs.Lab, twin string) error {
+func (a *app) showLab(screen timeline.Screen, c *scenario.Catalogue, l *scenario.Lab, twin string) error {
 	if twin != "" {
 		other, err := twinOf(c, l, twin)
 		if err != nil {
@@ -85,7 +85,7 @@ func (a *app) showLab(screen timeline.Screen, c *labs.Catalogue, l *labs.Lab, tw
 	return err
 }
 
-func twinOf(c *labs.Catalogue, l *labs.Lab, name string) (*labs.Lab, error) {
+func twinOf(c *scenario.Catalogue, l *scenario.Lab, name string) (*scenario.Lab, error) {
 	if name != nearestTwin {
 		return c.Load(name)
 	}
@@ -93,7 +93,7 @@ func twinOf(c *labs.Catalogue, l *labs.Lab, name string) (*labs.Lab, error) {
 	if err != nil {
 		return nil, err
 	}
-	var others []*labs.Lab
+	var others []*scenario.Lab
 	for _, id := range ids {
 		if o, err := c.Load(id); err == nil { // skip invalid labs
 			others = append(others, o)

@@ -9,7 +9,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/brokers/rabbitmq"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // unheld runs an mqlab whose proxy holds nothing back. The watcher learns of a message only

@@ -18,8 +18,8 @@ import (
 	"github.com/moby/moby/client/pkg/versions"
 	"github.com/testcontainers/testcontainers-go"
 
-	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/internal/process"
 )
 
 // engine is a connection to a container engine.

@@ -13,7 +13,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/mqlab/mqlab/brokers"
-	known "github.com/mqlab/mqlab/internal/project"
+	known "github.com/mqlab/mqlab/sandbox/project"
 )
 
 // execPoll is how often a stream asks whether its process still runs. The proxies of some engines

@@ -16,8 +16,8 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/mqlab/mqlab/compose"
-	known "github.com/mqlab/mqlab/internal/project"
 	"github.com/mqlab/mqlab/internal/tempdir"
+	known "github.com/mqlab/mqlab/sandbox/project"
 )
 
 // Images is the project of a plain command, whose databases may run in Compose. It reads the compose file only when

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
-	"github.com/mqlab/mqlab/internal/project"
+	"github.com/mqlab/mqlab/sandbox/project"
 )
 
 func must(t *testing.T, errs ...error) {

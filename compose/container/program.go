@@ -14,7 +14,7 @@ import (
 	box "github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
-	known "github.com/mqlab/mqlab/internal/project"
+	known "github.com/mqlab/mqlab/sandbox/project"
 )
 
 // HostFiles is the folder below which the tested container has Service.Files.

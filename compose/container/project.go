@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	known "github.com/mqlab/mqlab/internal/project"
+	known "github.com/mqlab/mqlab/sandbox/project"
 )
 
 // object is a mapping in the output of `docker compose config`. mqlab changes a few keys and

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/shlex"
 
-	known "github.com/mqlab/mqlab/internal/project"
+	known "github.com/mqlab/mqlab/sandbox/project"
 )
 
 // The mqlab in the tested container mounts overlays there, and starts each private database in the image of the

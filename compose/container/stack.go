@@ -21,7 +21,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/compose"
-	known "github.com/mqlab/mqlab/internal/project"
+	known "github.com/mqlab/mqlab/sandbox/project"
 )
 
 // Service names a user's service and says how to wrap it.

@@ -9,8 +9,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/internal/process"
 )
 
 // brokersFolder, in the state folder, contains each broker's folder and its guard's lock file.

@@ -18,8 +18,8 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/internal/process"
 )
 
 // guardSpec is the guard's first line of standard input.

@@ -15,9 +15,9 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/internal/process"
 )
 
 // TestMain lets the test binary act as the guard.

@@ -13,8 +13,8 @@ import (
 
 	gops "github.com/shirou/gopsutil/v4/process"
 
-	"github.com/mqlab/mqlab/brokers/process"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/internal/process"
 )
 
 // guards manages the kept brokers that run under a guard.

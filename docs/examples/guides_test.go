@@ -156,7 +156,7 @@ func TestGuidesQuoteTheExamples(t *testing.T) {
 
 func TestEachCauseHasAFix(t *testing.T) {
 	page, causes := read(t, "../fixes.md"), 0
-	for _, text := range readAll(t, "../../assert/verdict/*.go") {
+	for _, text := range readAll(t, "../../servicetest/verdict/*.go") {
 		for _, cause := range regexp.MustCompile(`(?:&cause\{\s+word: +|Cause\w+ += )"(.+)"`).FindAllStringSubmatch(text, -1) {
 			if causes++; !strings.Contains(page, "`"+cause[1]+"`") {
 				t.Errorf("fixes.md lacks the cause %s", cause[1])

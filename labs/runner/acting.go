@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // actTimeout limits a broker action. Stopping and starting have their own, shorter timeouts.
@@ -20,7 +20,7 @@ const actTimeout = 4 * time.Minute
 // suspended meanwhile: a slow broker start must not fail the lab.
 func (x *execution) act(ctx context.Context, s *stepRun) {
 	x.ev.Note(evidence.Moment{Kind: "act", Step: s.Name, Do: s.Broker})
-	if s.Broker == labs.Cut {
+	if s.Broker == scenario.Cut {
 		if client := x.steps[x.sc.Index(s.Client)]; !client.active() {
 			x.ev.Spoil("%s: %s has no connections to cut: the step is not running", s.Name, s.Client)
 			x.stepEnded(ctx, s, exit{code: 1})
@@ -32,13 +32,13 @@ func (x *execution) act(ctx context.Context, s *stepRun) {
 	a := brokers.Act(s.Broker)
 	act := func(ctx context.Context) error { return x.Control.Act(ctx, a) }
 	switch s.Broker {
-	case labs.Set:
+	case scenario.Set:
 		act = func(ctx context.Context) error {
 			return x.Driver.(brokers.Setter).Set(ctx, x.Control.Origin().Address, s.Changes) // Check verified the type
 		}
-	case labs.Rewind:
+	case scenario.Rewind:
 		act = func(ctx context.Context) error { return x.move(ctx, x.ev.Record.Started) }
-	case labs.Skip:
+	case scenario.Skip:
 		act = func(ctx context.Context) error { return x.move(ctx, time.Time{}) }
 	default:
 		x.down = true
@@ -72,7 +72,7 @@ func (x *execution) cut(s *stepRun) {
 // cuts lists the steps that wait for their client to be cut.
 func (x *execution) cuts() []*stepRun {
 	return slices.DeleteFunc(slices.Clone(x.steps), func(s *stepRun) bool {
-		return s.Broker != labs.Cut || !s.active()
+		return s.Broker != scenario.Cut || !s.active()
 	})
 }
 

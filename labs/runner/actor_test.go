@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/gate"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // partRole makes the test binary act as a role.
@@ -163,9 +163,9 @@ func (a *actor) reach(cp, fixture string) {
 		return
 	}
 	at := a.gate.Next(gate.Checkpoint(cp), a.ids[fixture], fixture)
-	pairs := []labs.Pair{{Key: "checkpoint", Value: cp}, {Key: "messageId", Value: at.Message}, {Key: "token", Value: labs.Token(a.step, os.Getpid(), at)}}
+	pairs := []scenario.Pair{{Key: "checkpoint", Value: cp}, {Key: "messageId", Value: at.Message}, {Key: "token", Value: scenario.Token(a.step, os.Getpid(), at)}}
 	say := func(status string) {
-		a.write(labs.Line{Prefix: "replay-gate", Pairs: append(pairs[:3:3], labs.Pair{Key: "status", Value: status})}.String() + "\n")
+		a.write(scenario.Line{Prefix: "replay-gate", Pairs: append(pairs[:3:3], scenario.Pair{Key: "status", Value: status})}.String() + "\n")
 	}
 	say("waiting")
 	decision, err := a.gate.Wait(context.Background(), at)
@@ -184,14 +184,14 @@ func (a *actor) reach(cp, fixture string) {
 
 func (a *actor) log(status string, fixture ...string) {
 	prefix := a.role
-	if prefix == labs.RoleInspectDB {
+	if prefix == scenario.RoleInspectDB {
 		prefix = "inspect"
 	}
-	l := labs.Line{Prefix: prefix, Pairs: []labs.Pair{{Key: "product", Value: "rabbitmq"}, {Key: "lab", Value: "decoy"}}}
+	l := scenario.Line{Prefix: prefix, Pairs: []scenario.Pair{{Key: "product", Value: "rabbitmq"}, {Key: "lab", Value: "decoy"}}}
 	for _, f := range fixture {
-		l.Pairs = append(l.Pairs, labs.Pair{Key: "messageId", Value: a.ids[f]}, labs.Pair{Key: "aggregateId", Value: f})
+		l.Pairs = append(l.Pairs, scenario.Pair{Key: "messageId", Value: a.ids[f]}, scenario.Pair{Key: "aggregateId", Value: f})
 	}
-	l.Pairs = append(l.Pairs, labs.Pair{Key: "status", Value: status})
+	l.Pairs = append(l.Pairs, scenario.Pair{Key: "status", Value: status})
 	a.write(l.String() + "\n")
 }
 

@@ -11,9 +11,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/mqlab/mqlab/brokers/process"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/internal/process"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // child is the process of a role.
@@ -38,7 +38,7 @@ func startChild(dir, step string, argv, env []string, line func(evidence.LogLine
 	c := &child{cmd: exec.Command(argv[0], argv[1:]...), done: make(chan struct{})} //nolint:noctx // the runner ends the process with signals, in the scenario's order
 	c.cmd.Env = env
 	c.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	stdout := &output{step: step, name: step + labs.OutSuffix, line: line, lost: lost}
+	stdout := &output{step: step, name: step + scenario.OutSuffix, line: line, lost: lost}
 	stderr := &output{step: step, name: step + evidence.ErrSuffix, line: func(evidence.LogLine) {}, lost: lost, most: maxStderr}
 	outputs := []*output{stdout, stderr}
 	err := cmp.Or(stdout.open(dir), stderr.open(dir))

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
 )
 
 // An exited process must not be signalled, because its pid may be reused. Here a bystander has the

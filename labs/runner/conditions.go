@@ -7,11 +7,11 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // holds reports whether a condition is true now.
-func (x *execution) holds(ctx context.Context, c *labs.Condition) bool {
+func (x *execution) holds(ctx context.Context, c *scenario.Condition) bool {
 	if c.Broker != "" {
 		st, err := x.look(ctx)
 		v, _ := st.Figure(c.Broker)
@@ -26,7 +26,7 @@ func (x *execution) holds(ctx context.Context, c *labs.Condition) bool {
 }
 
 // did reports whether a step satisfies the condition.
-func (x *execution) did(s *stepRun, c *labs.Condition) bool {
+func (x *execution) did(s *stepRun, c *scenario.Condition) bool {
 	if c.Exit != "" {
 		return s.ended && s.rec.Exit != nil && (c.Exit == "any" || strconv.Itoa(*s.rec.Exit) == c.Exit)
 	}
@@ -55,7 +55,7 @@ func (x *execution) about(fixture, message string) bool {
 type wait struct {
 	*stepRun
 	where string
-	until *labs.Condition // nil: forever
+	until *scenario.Condition // nil: forever
 }
 
 func (w wait) String() string {
@@ -127,7 +127,7 @@ func (x *execution) stuck(ctx context.Context) bool {
 		case s.ended, !s.started && !x.due(ctx, s):
 		case !s.started, s.told, s.signaled:
 			return false
-		case s.RoleName() == labs.RoleProgram && s.last("subscribed").Text == "": // the role has its own start-up timeout
+		case s.RoleName() == scenario.RoleProgram && s.last("subscribed").Text == "": // the role has its own start-up timeout
 			return false
 		case s.undecided() != nil && !x.sc.Busy(s.Step):
 		case s.Consumes():

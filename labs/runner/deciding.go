@@ -6,9 +6,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/gate"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // decideAll answers every arrival that is ready and reports whether any was answered.
@@ -46,7 +46,7 @@ func (x *execution) decide(ctx context.Context, s *stepRun, a *arrival) bool {
 	}
 	do := gate.Pass
 	for _, f := range a.faults {
-		if f.Kind == labs.KindFail {
+		if f.Kind == scenario.KindFail {
 			do = gate.Fail
 			x.struck(s, f)
 		}
@@ -75,11 +75,11 @@ func (x *execution) answer(s *stepRun, a *arrival, do gate.Decision) {
 func (x *execution) strike(ctx context.Context, s *stepRun, a *arrival, f *faultRun) bool {
 	f.latest = a.Arrival
 	switch f.Kind {
-	case labs.KindHalt:
+	case scenario.KindHalt:
 		return x.halt(ctx, s, a, f)
-	case labs.KindFail:
+	case scenario.KindFail:
 		return true // decide applies a fail with the answer, unless the process ends first
-	case labs.KindHand:
+	case scenario.KindHand:
 		return x.askUser(ctx, s, a, false)
 	}
 	return x.hold(ctx, s, a, f)
@@ -94,10 +94,10 @@ func (x *execution) struck(s *stepRun, f *faultRun) {
 
 // hold starts or ends a hold or a freeze, and reports whether the fault is over.
 func (x *execution) hold(ctx context.Context, s *stepRun, a *arrival, f *faultRun) bool {
-	frozen := f.Kind == labs.KindFreeze && s.RoleName() != labs.RoleProgram // a command's role freezes the program and keeps the proxy running
+	frozen := f.Kind == scenario.KindFreeze && s.RoleName() != scenario.RoleProgram // a command's role freezes the program and keeps the proxy running
 	over := f.Until != nil && x.holds(ctx, f.Until)
 	late := over && !a.begun
-	waitedForItself := late && f.Kind == labs.KindHold && slices.Contains(f.Until.Step, s.Name)
+	waitedForItself := late && f.Kind == scenario.KindHold && slices.Contains(f.Until.Step, s.Name)
 	switch {
 	case waitedForItself:
 		x.struck(s, f) // the hold only had to last until the step got this far
@@ -132,20 +132,20 @@ func (x *execution) halt(ctx context.Context, s *stepRun, a *arrival, f *faultRu
 		return false
 	}
 	how := f.How
-	if s.RoleName() == labs.RoleProgram { // only the role knows the program's processes, so the role ends them
-		how = labs.HowExit
-		if f.How == labs.HowCut {
+	if s.RoleName() == scenario.RoleProgram { // only the role knows the program's processes, so the role ends them
+		how = scenario.HowExit
+		if f.How == scenario.HowCut {
 			x.struck(s, f)
 			x.answer(s, a, gate.Halt)
 			return true
 		}
 	}
 	switch how {
-	case labs.HowExit:
+	case scenario.HowExit:
 		s.halting = f
 		x.answer(s, a, gate.Halt)
 		return true
-	case labs.HowKill:
+	case scenario.HowKill:
 		x.kill(s, a, f)
 		return true
 	}
@@ -156,7 +156,7 @@ func (x *execution) halt(ctx context.Context, s *stepRun, a *arrival, f *faultRu
 	if s.last("stopping").Text == "" {
 		return false
 	}
-	if f.How == labs.HowTermKill {
+	if f.How == scenario.HowTermKill {
 		x.kill(s, a, f)
 	} else {
 		x.struck(s, f)

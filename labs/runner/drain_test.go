@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/internal/process"
 	"github.com/mqlab/mqlab/internal/short"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 func TestDraining(t *testing.T) {
@@ -169,7 +169,9 @@ func TestOneReadingIsEnoughOnlyForBalancedLogs(t *testing.T) {
 		"a delivery in hand": func(_ *execution, _, c *stepRun) { c.statuses["received"]++ },
 		"a retry queue":      func(x *execution, _, _ *stepRun) { x.dest.Retry = &brokers.Place{} },
 		"a user's program":   func(_ *execution, _, c *stepRun) { c.Command = []string{"consumer"} },
-		"a crashed producer": func(_ *execution, p, _ *stepRun) { p.faults = []*faultRun{{Fault: labs.Fault{Kind: labs.KindHalt}}} },
+		"a crashed producer": func(_ *execution, p, _ *stepRun) {
+			p.faults = []*faultRun{{Fault: scenario.Fault{Kind: scenario.KindHalt}}}
+		},
 	} {
 		broker := newFakeBroker(t.TempDir())
 		producer := &stepRun{started: true, ended: true, statuses: map[string]int{broker.SentWord(): 3}}

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // conclude finishes the consumers of a drained destination, or aborts a run that cannot progress.
@@ -121,7 +121,7 @@ func (x *execution) balanced() bool {
 func (s *stepRun) mayCauseLateDelivery() bool {
 	external := s.Broker != "" || len(s.Command) > 0 || s.cutByUser
 	return external || slices.ContainsFunc(s.faults, func(f *faultRun) bool {
-		crashesConsumer := f.Kind == labs.KindHalt && f.How != labs.HowCut && s.Consumes()
+		crashesConsumer := f.Kind == scenario.KindHalt && f.How != scenario.HowCut && s.Consumes()
 		return !crashesConsumer
 	})
 }

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
 )
 
 // recorded returns a complete run with a crash.

@@ -10,25 +10,25 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/gate"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/internal/process"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // execution is the state of a run in progress. Only the run loop may access this state; child
 // processes and the gate post events.
 type execution struct {
 	*Runner
-	lab        *labs.Lab
-	sc         *labs.Scenario
+	lab        *scenario.Lab
+	sc         *scenario.Scenario
 	dest       brokers.Destination
 	ev         *evidence.Folder
 	gateServer *gate.Server
 	inspector  brokers.Inspector
 	events     events
 
-	plan   labs.Plan
+	plan   scenario.Plan
 	steps  []*stepRun
 	sink   *sink               // nil unless a consumer has effects
 	stores map[string]Database // database servers, by name
@@ -47,7 +47,7 @@ type execution struct {
 
 // stepRun is the state of a step.
 type stepRun struct {
-	labs.Step
+	scenario.Step
 	index     int
 	rec       *evidence.StepRecord
 	child     *child
@@ -100,7 +100,7 @@ type arrival struct {
 
 // faultRun is a declared fault with its result.
 type faultRun struct {
-	labs.Fault
+	scenario.Fault
 	latest gate.Arrival         // where the fault was last applied
 	rec    evidence.FaultRecord // copied into the run's record when the run is over
 }
@@ -113,9 +113,9 @@ func (x *execution) layOut() {
 		rec := &x.ev.Record.Steps[i]
 		rec.Name, rec.Role = s.Name, s.LoggedRole()
 		switch rec.Role {
-		case labs.RoleConsumer:
+		case scenario.RoleConsumer:
 			rec.Store = x.sc.ConsumerOf(s).Store
-		case labs.RoleInspectDB:
+		case scenario.RoleInspectDB:
 			rec.Store = x.sc.StoreOf(s)
 		}
 		st := &stepRun{Step: s, index: i, rec: rec, tokens: map[string]bool{}, received: map[string]int{}, statuses: map[string]int{}}
@@ -129,7 +129,7 @@ func (x *execution) layOut() {
 				Arrival: f.Arrival,
 				Wanted:  f.Wanted(),
 			}})
-			killsProcess := f.Kind == labs.KindHalt && f.How != labs.HowCut && (f.How != labs.HowTerm || s.RoleName() == labs.RoleProgram)
+			killsProcess := f.Kind == scenario.KindHalt && f.How != scenario.HowCut && (f.How != scenario.HowTerm || s.RoleName() == scenario.RoleProgram)
 			if killsProcess {
 				rec.Planned = gate.ExitHalt
 			}
@@ -141,7 +141,7 @@ func (x *execution) layOut() {
 // run is the run loop: start the steps that are due, decide arrivals, then wait for the next
 // event.
 func (x *execution) run(ctx context.Context) {
-	x.limit = cmp.Or(x.Timeout, x.sc.Timeout.Std(), labs.DefaultTimeout)
+	x.limit = cmp.Or(x.Timeout, x.sc.Timeout.Std(), scenario.DefaultTimeout)
 	x.deadline = time.Now().Add(x.limit)
 	x.polled = time.Now()
 	died, cancelled := x.Control.Died(), ctx.Done()
@@ -179,7 +179,7 @@ func (x *execution) run(ctx context.Context) {
 // wrapUp ends leftover processes and records the faults and the broker's final state.
 func (x *execution) wrapUp(ctx context.Context) {
 	if x.sc.Foreign() { // a killed role cannot end its program
-		process.EndMarked(labs.EnvRun + "=" + x.ev.Record.Run + "/")
+		process.EndMarked(scenario.EnvRun + "=" + x.ev.Record.Run + "/")
 	}
 	for _, s := range x.steps {
 		for _, f := range s.faults {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // twoRuns is the shape of most crash labs: the fault strikes in the first run.
@@ -161,7 +161,7 @@ func TestFaults(t *testing.T) {
 			scene{steps: "  - {name: producer}\n  - {name: consumer, hold: {at: before-ack, until: {broker: depth, is: 7}}}\n",
 				left: 3, acts: map[string][]string{"consumer": {"reach before-ack order-1001", "left 0", "finish"}},
 				hook: func(st *stage, n int, s *brokers.State) error {
-					waits := globFiles(t, st.runner.Root, "*/*/*/consumer"+labs.OutSuffix)
+					waits := globFiles(t, st.runner.Root, "*/*/*/consumer"+scenario.OutSuffix)
 					if log, _ := os.ReadFile(strings.Join(waits, "")); strings.Contains(string(log), "status=waiting") {
 						st.since++
 					}

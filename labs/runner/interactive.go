@@ -5,9 +5,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/gate"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // Order is the user's decision about a process that waits at a checkpoint.
@@ -27,7 +27,7 @@ const (
 
 // Stop describes the arrival that the user is asked about.
 type Stop struct {
-	Lab     *labs.Lab
+	Lab     *scenario.Lab
 	Step    string
 	Arrival gate.Arrival
 	Dir     string   // the run's folder, with the databases
@@ -78,13 +78,13 @@ func (x *execution) ordered(ctx context.Context, s *stepRun, a *arrival, order O
 	case RunOn:
 		x.promptsOff = true
 	case Die, Kill:
-		how := map[Order]string{Die: labs.HowExit, Kill: labs.HowKill}[order]
-		f := x.chosen(s, a, labs.Fault{Kind: labs.KindHalt, How: how})
+		how := map[Order]string{Die: scenario.HowExit, Kill: scenario.HowKill}[order]
+		f := x.chosen(s, a, scenario.Fault{Kind: scenario.KindHalt, How: how})
 		a.faults = append(a.faults[:a.next+1], f)
 		s.rec.Planned = gate.ExitHalt
 	case Freeze:
 		if x.freeze(ctx, s, a, syscall.SIGSTOP) {
-			x.struck(s, x.chosen(s, a, labs.Fault{Kind: labs.KindFreeze}))
+			x.struck(s, x.chosen(s, a, scenario.Fault{Kind: scenario.KindFreeze}))
 			x.askUser(ctx, s, a, true)
 			return
 		}
@@ -104,7 +104,7 @@ func (x *execution) ordered(ctx context.Context, s *stepRun, a *arrival, order O
 }
 
 // chosen records a fault that the user chose.
-func (x *execution) chosen(s *stepRun, a *arrival, f labs.Fault) *faultRun {
+func (x *execution) chosen(s *stepRun, a *arrival, f scenario.Fault) *faultRun {
 	f.At = a.Checkpoint
 	for name, m := range x.lab.Fixtures {
 		if m.Envelope.MessageID == a.Message {

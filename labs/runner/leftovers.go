@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/process"
 	"github.com/mqlab/mqlab/internal/textfile"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // leftover tells the next run which destination to remove if this run is killed. The running mqlab
@@ -25,7 +25,7 @@ type leftover struct {
 
 // remember writes and locks the run's leftover record. The lock is nil if the run can leave
 // nothing behind.
-func (r *Runner) remember(l *labs.Lab, id string, d brokers.Destination) (*process.Lock, error) {
+func (r *Runner) remember(l *scenario.Lab, id string, d brokers.Destination) (*process.Lock, error) {
 	if !r.outlived() || d.Suffix == "" {
 		return nil, nil
 	}

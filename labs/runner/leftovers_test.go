@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/process"
 )
 
 // remembered writes the record of a run, as another mqlab would have.

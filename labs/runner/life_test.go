@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/gate"
 	"github.com/mqlab/mqlab/internal/short"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 func TestRolesThatMisbehave(t *testing.T) {
@@ -245,7 +245,7 @@ func TestSkips(t *testing.T) {
 	t.Parallel()
 	b := newFakeBroker("")
 	r := &Runner{Driver: b, Control: b}
-	l := &labs.Lab{Scenario: labs.Scenario{Requires: []brokers.Capability{brokers.Durable}}}
+	l := &scenario.Lab{Scenario: scenario.Scenario{Requires: []brokers.Capability{brokers.Durable}}}
 	if why := r.Skips(l); why != "" {
 		t.Errorf("skipped although nothing is lacking: %s", why)
 	}
@@ -258,7 +258,7 @@ func TestSkips(t *testing.T) {
 	if why := r.Skips(quorum); why != "the lab requires quorum, which embedded (simulated) lacks" {
 		t.Errorf("a quorum queue is skipped because %q", why)
 	}
-	if why := r.Skips(&labs.Lab{}); why != "" {
+	if why := r.Skips(&scenario.Lab{}); why != "" {
 		t.Errorf("a lab that requires nothing is skipped because %q", why)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // partNobody makes the test binary act as an unprivileged runner, because root ignores mode bits.
@@ -25,7 +25,7 @@ func runAsNobody(root string) int {
 	}
 	b := newFakeBroker(root)
 	r := &Runner{Driver: b, Control: b, Program: []string{"/no/such/program"}, Root: root, Version: "test"}
-	_, err := r.Run(context.Background(), &labs.Lab{ID: "rabbitmq/decoy", Product: "rabbitmq", Name: "decoy"})
+	_, err := r.Run(context.Background(), &scenario.Lab{ID: "rabbitmq/decoy", Product: "rabbitmq", Name: "decoy"})
 	fmt.Println(err)
 	if errors.Is(err, os.ErrPermission) {
 		return 3

@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/gate"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/internal/process"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 const (
@@ -58,7 +58,7 @@ type Runner struct {
 	Client   string        // the client library with its version
 	// Watch, if not nil, returns an observer for a run. The run loop calls the observer with each
 	// moment.
-	Watch func(*labs.Lab) func(evidence.Moment)
+	Watch func(*scenario.Lab) func(evidence.Moment)
 	// Hand asks the user for a decision at an interactive stop. Hand must return when ctx is done.
 	Hand func(ctx context.Context, at Stop) Order
 }
@@ -71,7 +71,7 @@ type Database struct {
 }
 
 // Skips returns why a lab cannot run on this broker, or "".
-func (r *Runner) Skips(l *labs.Lab) string {
+func (r *Runner) Skips(l *scenario.Lab) string {
 	for _, need := range l.Needs(r.Driver) {
 		if slices.Contains(r.Control.Origin().Lacks, need) {
 			return fmt.Sprintf("the lab requires %s, which %s lacks", need, r.Control.Origin())
@@ -88,7 +88,7 @@ func (r *Runner) Skips(l *labs.Lab) string {
 // Run runs a lab and returns the evidence, which the caller judges and seals. An error means that
 // there is no run to judge. Cancellation of ctx and a broker crash are recorded as evidence, not
 // returned as errors.
-func (r *Runner) Run(ctx context.Context, l *labs.Lab) (*evidence.Folder, error) {
+func (r *Runner) Run(ctx context.Context, l *scenario.Lab) (*evidence.Folder, error) {
 	id := strings.ToLower(rand.Text()[:10])
 	started := time.Now()
 	var watch func(evidence.Moment)
@@ -166,7 +166,7 @@ func (r *Runner) clean(ctx context.Context, d brokers.Destination, record *proce
 // argv returns a step's command line, which goes into the evidence and must not contain secrets.
 // The role reads the scenario from the run folder, so edits to the lab's files cannot affect the
 // run.
-func (x *execution) argv(s labs.Step) []string {
+func (x *execution) argv(s scenario.Step) []string {
 	folder := x.ev.Dir()
 	if abs, err := filepath.Abs(folder); err == nil {
 		folder = abs

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // startServices starts the database servers and the sink that the consumers need.
@@ -14,7 +14,7 @@ func (x *execution) startServices(ctx context.Context) {
 	x.stores = map[string]Database{}
 	x.ev.Record.Databases = map[string]string{}
 	for _, name := range x.sc.Databases() {
-		d, err := x.Database(ctx, name, labs.OnDatabase(x.ev.Record.Run))
+		d, err := x.Database(ctx, name, scenario.OnDatabase(x.ev.Record.Run))
 		if err != nil {
 			x.lose(err)
 			return
@@ -34,10 +34,10 @@ func (x *execution) startServices(ctx context.Context) {
 func (x *execution) serviceEnv() []string {
 	var env []string
 	for _, name := range slices.Sorted(maps.Keys(x.stores)) {
-		env = append(env, labs.EnvDatabase(name)+"="+x.stores[name].Address)
+		env = append(env, scenario.EnvDatabase(name)+"="+x.stores[name].Address)
 	}
 	if x.sink != nil {
-		env = append(env, labs.EnvSink+"="+x.sink.address)
+		env = append(env, scenario.EnvSink+"="+x.sink.address)
 	}
 	return env
 }

@@ -13,8 +13,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // maxEffect bounds a request to the sink, in bytes.
@@ -24,9 +24,9 @@ const maxEffect = 1 << 20
 // whole run, so a consumer can look up the effects of its predecessors. Each effect is logged
 // before the response is sent, so a consumer crash cannot hide an effect.
 type sink struct {
-	plan    labs.SinkPlan
+	plan    scenario.SinkPlan
 	message string // ID of the message that the fault applies to
-	common  []labs.Pair
+	common  []scenario.Pair
 	server  http.Server
 	address string
 	served  chan error
@@ -42,20 +42,20 @@ type sink struct {
 }
 
 // openSink starts the sink on a free port. told is called from other goroutines.
-func openSink(ctx context.Context, l *labs.Lab, dir string, told func()) (*sink, error) {
+func openSink(ctx context.Context, l *scenario.Lab, dir string, told func()) (*sink, error) {
 	k := &sink{
 		plan:   l.Scenario.Sink,
 		told:   told,
 		known:  map[string]bool{},
 		served: make(chan error, 1),
-		common: []labs.Pair{{Key: "level", Value: "INFO"}, {Key: "service", Value: labs.Sink}, {Key: "product", Value: l.Product}, {Key: "lab", Value: l.Name}},
+		common: []scenario.Pair{{Key: "level", Value: "INFO"}, {Key: "service", Value: scenario.Sink}, {Key: "product", Value: l.Product}, {Key: "lab", Value: l.Name}},
 	}
 	k.message = l.Fixtures[k.plan.Message].Envelope.MessageID
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, fmt.Errorf("open the sink: %w", err)
 	}
-	if k.log, err = os.Create(filepath.Join(dir, labs.Sink+labs.OutSuffix)); err != nil {
+	if k.log, err = os.Create(filepath.Join(dir, scenario.Sink+scenario.OutSuffix)); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the sink's log: %w", err), listener.Close())
 	}
 	k.address = "http://" + listener.Addr().String() + "/effects"
@@ -63,7 +63,7 @@ func openSink(ctx context.Context, l *labs.Lab, dir string, told func()) (*sink,
 	mux.HandleFunc("POST /effects", k.affect)
 	mux.HandleFunc("GET /effects", k.answer)
 	k.server.Handler = mux
-	k.write("listening", labs.Effect{})
+	k.write("listening", scenario.Effect{})
 	k.told()
 	go func() { k.served <- k.server.Serve(listener) }() // ends with close
 	return k, nil
@@ -71,7 +71,7 @@ func openSink(ctx context.Context, l *labs.Lab, dir string, told func()) (*sink,
 
 // affect handles a request for an effect and applies the planned fault.
 func (k *sink) affect(w http.ResponseWriter, r *http.Request) {
-	var e labs.Effect
+	var e scenario.Effect
 	b, err := io.ReadAll(io.LimitReader(r.Body, maxEffect)) // net/http detects a disconnect only after the body is read
 	if err == nil {
 		err = json.Unmarshal(b, &e)
@@ -83,11 +83,11 @@ func (k *sink) affect(w http.ResponseWriter, r *http.Request) {
 	wrong := k.do(e, r.Header.Get("Idempotency-Key"))
 	k.told()
 	switch wrong {
-	case labs.AnswerRefuse:
+	case scenario.AnswerRefuse:
 		http.Error(w, "not now", http.StatusServiceUnavailable)
-	case labs.AnswerLate:
+	case scenario.AnswerLate:
 		<-r.Context().Done() // wait until the client gives up or dies
-	case labs.AnswerCut:
+	case scenario.AnswerCut:
 		w.Header().Set("Content-Length", "1000")
 		w.Write([]byte("{")) //nolint:errcheck // the response is aborted anyway
 		panic(http.ErrAbortHandler)
@@ -95,7 +95,7 @@ func (k *sink) affect(w http.ResponseWriter, r *http.Request) {
 }
 
 // do performs and logs the effect, and returns the fault to apply to the response.
-func (k *sink) do(e labs.Effect, key string) (wrong string) {
+func (k *sink) do(e scenario.Effect, key string) (wrong string) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	faultsLeft := k.plan.Answer != "" && k.wrong < max(1, k.plan.Times)
@@ -105,15 +105,15 @@ func (k *sink) do(e labs.Effect, key string) (wrong string) {
 		wrong = k.plan.Answer
 	}
 	switch {
-	case wrong == labs.AnswerRefuse:
+	case wrong == scenario.AnswerRefuse:
 		k.write("effect_refused", e)
 		return wrong
 	case k.plan.Idempotent && k.known[key]:
-		k.write("effect_repeated", e, labs.Pair{Key: "answer", Value: wrong})
+		k.write("effect_repeated", e, scenario.Pair{Key: "answer", Value: wrong})
 		return wrong
 	}
 	k.known[key] = true
-	k.write("effect_done", e, labs.Pair{Key: "answer", Value: wrong})
+	k.write("effect_done", e, scenario.Pair{Key: "answer", Value: wrong})
 	return wrong
 }
 
@@ -122,21 +122,21 @@ func (k *sink) answer(w http.ResponseWriter, r *http.Request) {
 	q := r.URL.Query()
 	k.mu.Lock()
 	known := k.known[q.Get("key")]
-	k.write("effect_asked", labs.Effect{MessageID: q.Get("messageId"), AggregateID: q.Get("aggregateId")}, labs.Pair{Key: "known", Value: fmt.Sprint(known)})
+	k.write("effect_asked", scenario.Effect{MessageID: q.Get("messageId"), AggregateID: q.Get("aggregateId")}, scenario.Pair{Key: "known", Value: fmt.Sprint(known)})
 	k.mu.Unlock()
 	k.told()
 	fmt.Fprint(w, known) //nolint:errcheck // a disconnected client asks again
 }
 
 // write queues a log line. The caller must hold k.mu.
-func (k *sink) write(status string, e labs.Effect, pairs ...labs.Pair) {
-	all := append([]labs.Pair{{Key: "timestamp", Value: time.Now().UTC().Format("2006-01-02T15:04:05.000000000Z")}}, k.common...)
-	for _, p := range append([]labs.Pair{{Key: "messageId", Value: e.MessageID}, {Key: "aggregateId", Value: e.AggregateID}}, pairs...) {
+func (k *sink) write(status string, e scenario.Effect, pairs ...scenario.Pair) {
+	all := append([]scenario.Pair{{Key: "timestamp", Value: time.Now().UTC().Format("2006-01-02T15:04:05.000000000Z")}}, k.common...)
+	for _, p := range append([]scenario.Pair{{Key: "messageId", Value: e.MessageID}, {Key: "aggregateId", Value: e.AggregateID}}, pairs...) {
 		if p.Value != "" {
 			all = append(all, p)
 		}
 	}
-	k.lines = append(k.lines, labs.Line{Prefix: labs.Sink, Pairs: append(all, labs.Pair{Key: "status", Value: status})}.String())
+	k.lines = append(k.lines, scenario.Line{Prefix: scenario.Sink, Pairs: append(all, scenario.Pair{Key: "status", Value: status})}.String())
 }
 
 // record appends the queued lines to the log and passes each to line.
@@ -150,7 +150,7 @@ func (k *sink) record(line func(evidence.LogLine)) error {
 			return fmt.Errorf("write the sink's log: %w", err)
 		}
 		k.number++
-		line(evidence.ReadLine(labs.Sink, labs.Sink+labs.OutSuffix, k.number, text))
+		line(evidence.ReadLine(scenario.Sink, scenario.Sink+scenario.OutSuffix, k.number, text))
 	}
 	return nil
 }

@@ -8,13 +8,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // sinkOf opens a sink with this plan. The returned function closes the sink and returns its log as
 // "status order answer". lines can buffer an element per log line.
-func sinkOf(t *testing.T, p labs.SinkPlan, lines chan struct{}) (*sink, func() []string) {
+func sinkOf(t *testing.T, p scenario.SinkPlan, lines chan struct{}) (*sink, func() []string) {
 	t.Helper()
 	l := sceneLab(t, head+"  - {name: setup}\n")
 	l.Scenario.Sink = p
@@ -61,7 +61,7 @@ func call(ctx context.Context, t *testing.T, k *sink, order string, ask bool) (s
 
 func TestSink(t *testing.T) {
 	for idempotent, again := range map[bool]string{false: "effect_done a", true: "effect_repeated a"} {
-		k, log := sinkOf(t, labs.SinkPlan{Idempotent: idempotent}, make(chan struct{}, 9))
+		k, log := sinkOf(t, scenario.SinkPlan{Idempotent: idempotent}, make(chan struct{}, 9))
 		for range 2 {
 			if said, err := call(t.Context(), t, k, "a", false); err != nil || said != "200 OK" {
 				t.Errorf("it answered %q, %v", said, err)
@@ -81,20 +81,20 @@ func TestSink(t *testing.T) {
 // The sink remembers an effect even if the response fails.
 func TestSinkAnswersWrong(t *testing.T) {
 	for how, want := range map[string]struct{ line, known string }{
-		labs.AnswerRefuse: {"effect_refused a", "200 OK false"},
-		labs.AnswerCut:    {"effect_done a cut", "200 OK true"},
-		labs.AnswerLate:   {"effect_done a late", "200 OK true"}, // its client has died by then
+		scenario.AnswerRefuse: {"effect_refused a", "200 OK false"},
+		scenario.AnswerCut:    {"effect_done a cut", "200 OK true"},
+		scenario.AnswerLate:   {"effect_done a late", "200 OK true"}, // its client has died by then
 	} {
 		t.Run(how, func(t *testing.T) {
 			lines := make(chan struct{}, 9)
-			k, log := sinkOf(t, labs.SinkPlan{Answer: how}, lines)
+			k, log := sinkOf(t, scenario.SinkPlan{Answer: how}, lines)
 			<-lines
 			if k.idle() == "" {
 				t.Error("a fault that did not strike must spoil the run")
 			}
 			ctx, die := context.WithCancel(t.Context())
 			defer die()
-			if how == labs.AnswerLate {
+			if how == scenario.AnswerLate {
 				go func() { // ends after the effect, before the response
 					<-lines
 					die()

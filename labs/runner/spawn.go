@@ -8,9 +8,9 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/gate"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // lookAhead is how many processes wait at the gate for their steps. Starting a process takes
@@ -20,7 +20,7 @@ const lookAhead = 2
 // spawnAhead starts the processes of the next steps.
 func (x *execution) spawnAhead(ctx context.Context) {
 	next := slices.DeleteFunc(slices.Clone(x.steps), func(s *stepRun) bool {
-		needsProcess := s.Broker == "" && s.Inspect != labs.InspectBroker
+		needsProcess := s.Broker == "" && s.Inspect != scenario.InspectBroker
 		return s.started || !needsProcess
 	})
 	for _, s := range next[:min(len(next), lookAhead)] {
@@ -49,7 +49,7 @@ func (x *execution) spawn(ctx context.Context, s *stepRun) {
 		Gone: func() {},
 		Came: func(a gate.Arrival) { post(func() { x.arrived(ctx, s, a) }) },
 	}
-	broker := labs.EnvBroker + "=" + x.Control.Origin().Address.Secret()
+	broker := scenario.EnvBroker + "=" + x.Control.Origin().Address.Secret()
 	env := slices.Concat(x.Env, x.gateServer.Expect(s.guest), []string{broker}, x.serviceEnv())
 	var err error
 	s.child, err = startChild(x.ev.Dir(), s.Name, x.argv(s.Step), env,
@@ -71,7 +71,7 @@ func (x *execution) dismiss() (err error) {
 		err = errors.Join(err, s.child.signal(syscall.SIGKILL))
 		<-s.child.done
 		logs := filepath.Join(x.ev.Dir(), s.Name)
-		err = errors.Join(err, os.Remove(logs+labs.OutSuffix), os.Remove(logs+evidence.ErrSuffix))
+		err = errors.Join(err, os.Remove(logs+scenario.OutSuffix), os.Remove(logs+evidence.ErrSuffix))
 	}
 	return err
 }

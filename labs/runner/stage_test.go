@@ -14,9 +14,10 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
-	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/internal/process"
 	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // patience is the timeout for events that must happen promptly.
@@ -44,7 +45,7 @@ type stage struct {
 	world  string
 	broker *fakeBroker
 	runner *Runner
-	lab    *labs.Lab
+	lab    *scenario.Lab
 	cancel context.CancelFunc
 	since  int // a counter of answers, for hooks
 
@@ -135,7 +136,7 @@ func (st *stage) order(kinds ...string) []string {
 			what := ""
 			switch m.Kind {
 			case "line":
-				l, _, _ := labs.ParseLine(m.Content)
+				l, _, _ := scenario.ParseLine(m.Content)
 				what = l.Get("status")
 			case "exit":
 				what = fmt.Sprint(*m.Exit)
@@ -251,7 +252,7 @@ func (st *stage) gone(t *testing.T, name string) {
 }
 
 // sceneLab loads a scenario text as a user's lab.
-func sceneLab(t *testing.T, text string) *labs.Lab {
+func sceneLab(t *testing.T, text string) *scenario.Lab {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range map[string]string{"labs/rabbitmq/decoy.yaml": text, "expected/rabbitmq/decoy.yaml": "x: {exit: consumer, want: 0}\n"} {
@@ -260,7 +261,7 @@ func sceneLab(t *testing.T, text string) *labs.Lab {
 			t.Fatal(err)
 		}
 	}
-	c, err := labs.NewCatalogue(fstest.MapFS{}, brokers.NewRegistry()).In(dir)
+	c, err := scenario.NewCatalogue(labs.Files(), fstest.MapFS{}, brokers.NewRegistry()).In(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 func TestNextPoll(t *testing.T) {
@@ -33,7 +33,7 @@ func TestNextPoll(t *testing.T) {
 func TestAwaitedFigureIsPolledOften(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
-	waiting := &stepRun{Step: labs.Step{After: &labs.Condition{Broker: "left"}}}
+	waiting := &stepRun{Step: scenario.Step{After: &scenario.Condition{Broker: "left"}}}
 	x := &execution{steps: []*stepRun{waiting}, stateCache: stateCache{changed: now.Add(-time.Minute), polled: now}}
 	if got := x.nextPoll().Sub(now); got != settle {
 		t.Errorf("next poll after %v, want %v", got, settle)

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/gate"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // due reports whether a step's start condition is met. A condition on the broker also waits for
@@ -49,7 +49,7 @@ func (x *execution) canStart(ctx context.Context, s *stepRun) bool {
 // quiet reports whether the broker has dropped the exited consumers, if that matters to the step.
 // A successor that subscribed too early would get the messages in a different order.
 func (x *execution) quiet(ctx context.Context, s *stepRun) bool {
-	receives := func(s labs.Step) bool { return s.Consumes() || s.RoleName() == labs.RoleRedrive }
+	receives := func(s scenario.Step) bool { return s.Consumes() || s.RoleName() == scenario.RoleRedrive }
 	gone := slices.ContainsFunc(x.steps, func(o *stepRun) bool { return receives(o.Step) && o.ended })
 	affected := receives(s.Step) || s.Inspect != ""
 	mustWait := gone && affected && len(x.running()) == 0
@@ -80,7 +80,7 @@ func (x *execution) start(ctx context.Context, s *stepRun) {
 	}
 	s.rec.Started = time.Now().UTC()
 	x.ev.Note(evidence.Moment{Kind: "start", Step: s.Name})
-	if s.Inspect == labs.InspectBroker {
+	if s.Inspect == scenario.InspectBroker {
 		st, err := x.ask(ctx)
 		x.ev.State(evidence.StateRecord{At: evidence.AtInspect, Step: s.Name, Of: x.dest.Name()}, st, err)
 		x.stepEnded(ctx, s, exit{})
@@ -119,13 +119,13 @@ func (x *execution) stepEnded(ctx context.Context, s *stepRun, e exit) {
 	if e.failed != nil {
 		x.lose(e.failed)
 	}
-	if s.cutByUser && e.code == labs.ExitConnectionLost {
+	if s.cutByUser && e.code == scenario.ExitConnectionLost {
 		s.rec.Planned = e.code
 	}
 	if s.halting != nil && e.code == gate.ExitHalt {
 		x.struck(s, s.halting)
 	}
-	lostUnexpectedly := e.code == labs.ExitConnectionLost && !x.ending && !x.down
+	lostUnexpectedly := e.code == scenario.ExitConnectionLost && !x.ending && !x.down
 	if lostUnexpectedly {
 		x.checkBroker(ctx)
 	}
@@ -149,9 +149,9 @@ func (s *stepRun) unplanned(e exit) string {
 	switch failed := s.last("failed"); {
 	case e.signal != "" && !s.signaled:
 		return fmt.Sprintf("%s was ended from outside: %s", s.Name, e.signal)
-	case e.code == labs.ExitUsage:
+	case e.code == scenario.ExitUsage:
 		return fmt.Sprintf("%s rejected its command line: see %s", s.Name, s.Name+evidence.ErrSuffix)
-	case s.RoleName() == labs.RoleSetup && e.code != 0, slices.Contains([]string{"not_found", "database_lost"}, failed.Get("errorType")):
+	case s.RoleName() == scenario.RoleSetup && e.code != 0, slices.Contains([]string{"not_found", "database_lost"}, failed.Get("errorType")):
 		return fmt.Sprintf("%s failed: %s", s.Name, cmp.Or(failed.Get("error"), "see "+s.Name+evidence.ErrSuffix))
 	}
 	return ""
@@ -206,8 +206,8 @@ func (x *execution) handleStatus(ctx context.Context, s *stepRun, l evidence.Log
 	case "received":
 		x.moved()
 		id := l.Get("messageId")
-		if s.received[id]++; s.received[id] > labs.MaxDeliveries && !x.ending {
-			x.ev.Spoil("%s received %s more than %d times: the message is requeued endlessly", s.Name, id, labs.MaxDeliveries)
+		if s.received[id]++; s.received[id] > scenario.MaxDeliveries && !x.ending {
+			x.ev.Spoil("%s received %s more than %d times: the message is requeued endlessly", s.Name, id, scenario.MaxDeliveries)
 			x.end(syscall.SIGKILL)
 		}
 	}
@@ -226,7 +226,7 @@ func (x *execution) announced(ctx context.Context, s *stepRun, token string) {
 // arrived handles an arrival. The arrival is deferred until its waiting line has been read, so
 // that decisions see the complete log.
 func (x *execution) arrived(ctx context.Context, s *stepRun, a gate.Arrival) {
-	if !s.tokens[labs.Token(s.Name, s.rec.PID, a)] {
+	if !s.tokens[scenario.Token(s.Name, s.rec.PID, a)] {
 		s.early = append(s.early, a)
 		return
 	}

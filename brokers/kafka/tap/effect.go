@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mqlab/mqlab/brokers/wire/kafka"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // producer identifies an idempotent producer. A restart changes the epoch, so the open

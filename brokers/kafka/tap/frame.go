@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // largest bounds a frame, in bytes. A broker takes requests of up to 100 MB by default.

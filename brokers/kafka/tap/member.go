@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mqlab/mqlab/brokers/wire/kafka"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/mqlab/mqlab/gate/wire"
-	"github.com/mqlab/mqlab/gate/wire/wiretest"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/observe/wire/wiretest"
 )
 
 // witnessed returns a stage whose proxy reports to a diary.

@@ -20,8 +20,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/aws"
 	"go.uber.org/goleak"
 
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/short"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

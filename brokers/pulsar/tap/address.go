@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/mqlab/mqlab/brokers/wire/pulsar"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // logIn replaces the program's login with the token of the broker's address.

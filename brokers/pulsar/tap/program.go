@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"github.com/mqlab/mqlab/brokers/wire/pulsar"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // Protocol returns Pulsar's protocol for one program.

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/brokers/wire/pulsar"
-	"github.com/mqlab/mqlab/gate/wire"
-	"github.com/mqlab/mqlab/gate/wire/wiretest"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/observe/wire/wiretest"
 )
 
 func field(n int, v uint64) pulsar.Body { return pulsar.Body(nil).Number(n, v) }

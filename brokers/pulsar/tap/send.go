@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/brokers/wire/pulsar"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // The error codes of PulsarApi.proto with which the tap refuses messages.

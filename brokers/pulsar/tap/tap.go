@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers/wire/pulsar"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // beat is how often the tap pings a side that waits for the watcher. The brokers that mqlab

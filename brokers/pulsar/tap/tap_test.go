@@ -17,8 +17,8 @@ import (
 	"github.com/mqlab/mqlab/brokers/pulsar/tap"
 	"github.com/mqlab/mqlab/brokers/standin"
 	server "github.com/mqlab/mqlab/brokers/standin/pulsar"
-	"github.com/mqlab/mqlab/gate/wire"
-	"github.com/mqlab/mqlab/gate/wire/wiretest"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/observe/wire/wiretest"
 )
 
 // The tap follows a client: each message of a batch, acks and redeliveries. The consumer names

@@ -16,7 +16,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/rabbitmq/tap"
 	"github.com/mqlab/mqlab/brokers/standin"
 	"github.com/mqlab/mqlab/brokers/standin/amqp"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // both runs a benchmark directly on the broker and through the proxy. The broker is

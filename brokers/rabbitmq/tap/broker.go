@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/brokers/wire/amqp"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // FromBroker follows the broker's commands. The frames of a message pass together.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/brokers/wire/amqp"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // replySuccess is the reply code of a close without an error.

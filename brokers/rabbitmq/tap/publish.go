@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/brokers/wire/amqp"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers/wire/amqp"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // Protocol returns RabbitMQ's protocol.

@@ -19,8 +19,8 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin"
 	"github.com/mqlab/mqlab/brokers/standin/amqp"
 	codec "github.com/mqlab/mqlab/brokers/wire/amqp"
-	"github.com/mqlab/mqlab/gate/wire"
-	"github.com/mqlab/mqlab/gate/wire/wiretest"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/observe/wire/wiretest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

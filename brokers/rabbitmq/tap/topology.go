@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/brokers/wire/amqp"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // mention reports the exchanges and the queues that a command names, apart from the broker's own.

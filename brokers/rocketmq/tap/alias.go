@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // aliasMark separates a client's own ID from the part that the tap adds. The mark sorts before all

@@ -12,7 +12,7 @@ import (
 	"github.com/mqlab/mqlab/brokers/standin"
 	server "github.com/mqlab/mqlab/brokers/standin/remoting"
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 func must[T any](v T, err error) T {

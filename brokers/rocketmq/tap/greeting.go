@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // grpcPort is the usual port of RocketMQ 5's gRPC service.

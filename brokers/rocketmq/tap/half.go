@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // reading is a topic as a group reads it.

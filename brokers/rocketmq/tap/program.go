@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // Protocol returns RocketMQ's protocol for one program. The proxy stands before the name

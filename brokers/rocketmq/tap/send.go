@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // uniqueKey is the property that holds a message's ID.

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // pop is the code of the request that replaces a pull in pop mode.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/mqlab/mqlab/brokers/rocketmq/tap"
 	"github.com/mqlab/mqlab/brokers/wire/remoting"
-	"github.com/mqlab/mqlab/gate/wire"
-	"github.com/mqlab/mqlab/gate/wire/wiretest"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/observe/wire/wiretest"
 )
 
 // frame is a request, or an answer with the same number.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/compose"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // Variable describes an environment variable, or a group of related variables.
@@ -32,10 +32,10 @@ func Variables(drivers []brokers.Driver) []Variable {
 		{[]string{"MQLAB_STATE"}, "folder that records kept brokers and killed runs (default `~/.local/state/mqlab`)"},
 		{[]string{"MQLAB_SANDBOX_FILES"}, "`copy` makes the sandbox work on a copy of the working folder, even where it could use an overlay"},
 		{[]string{"MQLAB_JAVA_OPTS"}, "extra JVM flags for native brokers, such as `-Xmx256m`"},
-		{[]string{labs.EnvBroker}, "broker address for `mqlab role`"},
-		{[]string{labs.EnvSink}, "address of the external service for `mqlab role`, in designs with side effects"},
-		{[]string{labs.EnvDatabase(labs.Postgres)}, "address of an existing PostgreSQL server, for labs with `database: postgres`; by default each run starts the installed server"},
-		{[]string{labs.EnvDatabase(labs.Redis)}, "address of an existing Redis server, for designs that keep markers in Redis; by default each run starts `redis-server` or a simulated Redis"},
+		{[]string{scenario.EnvBroker}, "broker address for `mqlab role`"},
+		{[]string{scenario.EnvSink}, "address of the external service for `mqlab role`, in designs with side effects"},
+		{[]string{scenario.EnvDatabase(scenario.Postgres)}, "address of an existing PostgreSQL server, for labs with `database: postgres`; by default each run starts the installed server"},
+		{[]string{scenario.EnvDatabase(scenario.Redis)}, "address of an existing Redis server, for designs that keep markers in Redis; by default each run starts `redis-server` or a simulated Redis"},
 		{homes, "folder of an existing native broker installation"},
 		{[]string{"JAVA_HOME"}, "Java installation for native brokers (default: `java` on the PATH)"},
 		{append(images, "MQLAB_IMAGE_RYUK"), "container image to use instead of the default"},

@@ -12,14 +12,14 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/gate"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // Source holds the data for the pages.
 type Source struct {
 	Drivers []brokers.Driver
-	Example func() (*labs.Lab, error) // loads the lab whose files serve as examples
-	Exits   string                    // mqlab's own exit codes
+	Example func() (*scenario.Lab, error) // loads the lab whose files serve as examples
+	Exits   string                        // mqlab's own exit codes
 }
 
 // Topic is a help page.
@@ -52,11 +52,11 @@ func (s *Source) environment(w io.Writer) error {
 func checkpoints(w io.Writer) error {
 	p := page{w: w}
 	for _, cp := range gate.Checkpoints() {
-		p.entry(0, 18, string(cp), labs.CheckpointMeanings()[cp])
+		p.entry(0, 18, string(cp), scenario.CheckpointMeanings()[cp])
 	}
 	p.say("\nCheckpoints that each design passes for a new message:")
-	designs := labs.Designs()
-	for _, name := range labs.DesignNames() {
+	designs := scenario.Designs()
+	for _, name := range scenario.DesignNames() {
 		var order []string
 		for _, cp := range designs[name].First {
 			order = append(order, string(cp))
@@ -72,7 +72,7 @@ func (s *Source) scenario(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	keys, err := labs.Schema()
+	keys, err := scenario.Schema()
 	if err != nil {
 		return err
 	}
@@ -108,12 +108,12 @@ const (
 func designs(w io.Writer) error {
 	p := page{w: w}
 	p.say("consumer: {design: ...} is the order in which a consumer claims, writes and acknowledges:")
-	for _, name := range labs.DesignNames() {
-		p.entry(0, 22, name, labs.Designs()[name].Promise)
+	for _, name := range scenario.DesignNames() {
+		p.entry(0, 22, name, scenario.Designs()[name].Promise)
 	}
 	p.say("\nproducer: {design: ...} is the order in which a producer writes its own data and sends:")
-	for _, name := range labs.ProducerNames() {
-		p.entry(0, 22, name, labs.Producers()[name].Promise)
+	for _, name := range scenario.ProducerNames() {
+		p.entry(0, 22, name, scenario.Producers()[name].Promise)
 	}
 	p.say("\nExample:\n  mqlab run rabbitmq/consumer-crash --design no-dedupe")
 	return p.err
@@ -137,11 +137,11 @@ func (s *Source) expected(w io.Writer) error {
 	p.entry(0, 22, sectionKey, sectionHelp)
 	p.entry(0, 22, "<left>, <sent>", "in an assertion's name: the broker's own term, so <left>After is lagAfter on Kafka")
 	p.say("\nStatus words of log lines (status=WORD):")
-	words := labs.Words()
-	for _, name := range labs.WordNames() {
+	words := scenario.Words()
+	for _, name := range scenario.WordNames() {
 		p.entry(0, 22, name, words[name].Meaning)
 	}
-	p.entry(0, 22, labs.Sent, "in lab files only: stands for confirmed or produced, whichever the broker logs")
+	p.entry(0, 22, scenario.Sent, "in lab files only: stands for confirmed or produced, whichever the broker logs")
 	p.say("\nBroker metrics for the state measure:")
 	p.entry(0, 11, "all", brokers.FigureLeft+" (messages still to be consumed, including pending retries)")
 	for _, d := range s.Drivers {
@@ -155,9 +155,9 @@ func (s *Source) exits(w io.Writer) error {
 	p := page{w: w}
 	p.say("%s\nExit codes of roles, for use in assertions:", s.Exits)
 	roles := map[int]string{
-		labs.ExitDone: "the role finished normally", labs.ExitFailed: "the role failed", labs.ExitUsage: "invalid command line",
-		gate.ExitGateLost: "the connection to the gate was lost", labs.ExitConnectionLost: "the broker disconnected or did not respond",
-		labs.ExitRefused: "the broker refused a request", gate.ExitHalt: "the role was halted at a checkpoint, or killed",
+		scenario.ExitDone: "the role finished normally", scenario.ExitFailed: "the role failed", scenario.ExitUsage: "invalid command line",
+		gate.ExitGateLost: "the connection to the gate was lost", scenario.ExitConnectionLost: "the broker disconnected or did not respond",
+		scenario.ExitRefused: "the broker refused a request", gate.ExitHalt: "the role was halted at a checkpoint, or killed",
 	}
 	for _, code := range slices.Sorted(maps.Keys(roles)) {
 		p.entry(0, 5, fmt.Sprintf("%3d", code), roles[code])

@@ -5,14 +5,14 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/gate"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // Every checkpoint has a description.
 func TestMeanings(t *testing.T) {
 	t.Parallel()
 	for _, cp := range gate.Checkpoints() {
-		if labs.CheckpointMeanings()[cp] == "" {
+		if scenario.CheckpointMeanings()[cp] == "" {
 			t.Errorf("%s has no meaning", cp)
 		}
 	}

@@ -13,9 +13,9 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/labs/runner"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // rowsTimeout limits the database query, because a paused process may hold a lock.
@@ -102,7 +102,7 @@ func press(ctx context.Context, tty *os.File, orders []runner.Order) runner.Orde
 func (h *Prompt) rows(ctx context.Context, at runner.Stop) []string {
 	ctx, cancel := context.WithTimeout(ctx, rowsTimeout)
 	defer cancel()
-	look := exec.CommandContext(ctx, h.Program[0], "role", labs.RoleInspectDB, "--peek", "--folder", at.Dir)
+	look := exec.CommandContext(ctx, h.Program[0], "role", scenario.RoleInspectDB, "--peek", "--folder", at.Dir)
 	look.Env = append(os.Environ(), at.Env...)
 	out, err := look.Output()
 	if err != nil {
@@ -110,7 +110,7 @@ func (h *Prompt) rows(ctx context.Context, at runner.Stop) []string {
 	}
 	var rows []string
 	for line := range bytes.Lines(out) {
-		l, ours, err := labs.ParseLine(strings.TrimSpace(string(line)))
+		l, ours, err := scenario.ParseLine(strings.TrimSpace(string(line)))
 		isRow := err == nil && ours && l.Get("status") == "row"
 		if !isRow {
 			continue

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/mqlab/mqlab/internal/project"
+	"github.com/mqlab/mqlab/sandbox/project"
 )
 
 // withLibraries lets a dynamically linked mqlab run in any image. `go install` makes one wherever there is a C compiler.

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/mqlab/mqlab/internal/project"
+	"github.com/mqlab/mqlab/sandbox/project"
 )
 
 func TestADynamicExecutableRunsInAnEmptyRoot(t *testing.T) {

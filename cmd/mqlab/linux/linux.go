@@ -14,7 +14,7 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/mqlab/mqlab/internal/project"
+	"github.com/mqlab/mqlab/sandbox/project"
 )
 
 // Env names the variable that overrides the search.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mqlab/mqlab/brokers/process"
+	"github.com/mqlab/mqlab/internal/process"
 	"github.com/mqlab/mqlab/internal/short"
 )
 

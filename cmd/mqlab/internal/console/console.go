@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/report/timeline"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // Console prints for a command. Reports and requested data go to standard output. Progress, notes and errors

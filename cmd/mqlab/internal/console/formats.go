@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/report"
 )
 
 // Format is the form of a report.

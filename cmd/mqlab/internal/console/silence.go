@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/mqlab/mqlab/cmd/mqlab/timeline"
+	"github.com/mqlab/mqlab/report/timeline"
 )
 
 // longestSilence keeps a log well below 30 s without a line, even on a busy machine.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/labs/evidence"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/report"
 )
 
 // The verdicts of a truth, and what stands for a verdict if mqlab has given none.

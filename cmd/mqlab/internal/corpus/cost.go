@@ -7,8 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/migrate"
+	"github.com/mqlab/mqlab/servicetest/history"
+	"github.com/mqlab/mqlab/servicetest/migrate"
 )
 
 // cost is what mqlab has spent on a case, in seconds. The set-up of the case does not count.

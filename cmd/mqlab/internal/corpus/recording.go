@@ -13,10 +13,10 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
-	"github.com/mqlab/mqlab/labs/explore"
-	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/report/testreport"
+	"github.com/mqlab/mqlab/servicetest"
+	"github.com/mqlab/mqlab/servicetest/history"
 )
 
 const (
@@ -144,7 +144,7 @@ func reportOf(text []byte) (*history.History, *report.Document, error) {
 	if err := json.Unmarshal(r.History, &saved); err != nil {
 		return nil, nil, fmt.Errorf("read the recorded history: %w", err)
 	}
-	h, err := explore.JudgeAgain(&saved, bytes.NewReader(r.Runs))
+	h, err := servicetest.JudgeAgain(&saved, bytes.NewReader(r.Runs))
 	if err != nil {
 		return nil, nil, err
 	}

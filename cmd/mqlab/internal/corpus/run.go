@@ -14,8 +14,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/mqlab/mqlab/brokers/process"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
+	"github.com/mqlab/mqlab/internal/process"
+	"github.com/mqlab/mqlab/report"
 )
 
 // The files in the folder of a case that has run.

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mqlab/mqlab/assert/verdict"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/internal/steps"
-	"github.com/mqlab/mqlab/internal/units"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/observe/steps"
+	"github.com/mqlab/mqlab/observe/units"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/servicetest/history"
+	"github.com/mqlab/mqlab/servicetest/verdict"
 )
 
 // checkStatements holds the report of a recording against evidence from which the report is not made: the columns come

@@ -21,7 +21,7 @@ import (
 	pulsarbroker "github.com/mqlab/mqlab/compose/pulsar"
 	rabbitmqbroker "github.com/mqlab/mqlab/compose/rabbitmq"
 	rocketmqbroker "github.com/mqlab/mqlab/compose/rocketmq"
-	"github.com/mqlab/mqlab/gate/wire"
+	"github.com/mqlab/mqlab/observe/wire"
 )
 
 // Product bundles the packages that support a broker.

@@ -16,8 +16,8 @@ import (
 
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/internal/textfile"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // The limits of a file. A saved lab holds the messages too, and may have 1 MiB.
@@ -28,9 +28,9 @@ const (
 
 // File is the content of a sample file.
 type File struct {
-	Broker   string               `json:"broker"`   // the product; may be empty
-	Producer *labs.SampleProducer `json:"producer"` // may be nil
-	Messages []message.Sample     `json:"messages"`
+	Broker   string                   `json:"broker"`   // the product; may be empty
+	Producer *scenario.SampleProducer `json:"producer"` // may be nil
+	Messages []message.Sample         `json:"messages"`
 }
 
 // Read reads a file of mqlab record, of kcat -J, or of RabbitMQ's "Get messages".

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/scenario/source"
+	"github.com/mqlab/mqlab/servicetest/history"
 )
 
 // readFile reads a small text file that a flag names.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // ConfigFile keeps the flags of several tests.
@@ -102,7 +102,7 @@ func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) (
 	f := &testFlags{name: test.Key, file: wrong.File.Path, line: test.Line}
 	flags, keys := f.flags(), []string{"command"}
 	flags.VisitAll(func(flag *pflag.Flag) { keys = append(keys, flag.Name) })
-	if kebab := labs.Kebab(test.Key); kebab != test.Key {
+	if kebab := scenario.Kebab(test.Key); kebab != test.Key {
 		wrong.At(test.Place, "a test's name must be in kebab-case, such as %s", kebab)
 	}
 	if test.Value.Kind != source.Map {

@@ -13,13 +13,13 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/samples"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/internal/message"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
+	"github.com/mqlab/mqlab/servicetest/history"
 )
 
 // testFlags are the flags of a single test.
@@ -248,15 +248,15 @@ func (f *testFlags) complete() (err error) {
 }
 
 // scenario returns the part of the test that does not depend on the product.
-func (f *testFlags) scenario(probes []string) labs.Scenario {
-	sc := labs.Scenario{
+func (f *testFlags) scenario(probes []string) scenario.Scenario {
+	sc := scenario.Scenario{
 		Summary: "test of " + strings.Join(f.command, " "),
 		Send:    f.send,
 		Key:     f.key,
 		Headers: f.headers,
 		Seed:    f.seed,
 		Settle:  source.Duration(f.settle),
-		Test: &labs.Test{
+		Test: &scenario.Test{
 			Command:      f.command,
 			Compose:      f.compose,
 			ComposeFile:  f.composeFile,
@@ -300,7 +300,7 @@ func (f *testFlags) scenario(probes []string) labs.Scenario {
 }
 
 // lab returns the test that the flags describe, without faults.
-func (f *testFlags) lab() *labs.Lab {
+func (f *testFlags) lab() *scenario.Lab {
 	product, name, sc := f.driver.Name(), "test-"+f.name, f.scenario(f.probes)
 	sc.Product = product
 	if key := "group"; f.group != "" {
@@ -309,8 +309,8 @@ func (f *testFlags) lab() *labs.Lab {
 		}
 		sc.Consumer.Settings = brokers.Settings{key: f.group}
 	}
-	l := &labs.Lab{ID: product + "/" + name, Product: product, Name: name,
-		File: source.File{Path: "test"}, Scenario: sc, Fixtures: map[string]labs.Fixture{}}
-	l.Make(labs.FreshNumber())
+	l := &scenario.Lab{ID: product + "/" + name, Product: product, Name: name,
+		File: source.File{Path: "test"}, Scenario: sc, Fixtures: map[string]scenario.Fixture{}}
+	l.Make(scenario.FreshNumber())
 	return l
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/servicetest/history"
 )
 
 // printForecast lists the planned faults by hazard. f is nil unless a dry run has worked.

@@ -11,10 +11,10 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/fault"
-	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/fault"
+	"github.com/mqlab/mqlab/scenario/source"
+	"github.com/mqlab/mqlab/servicetest/history"
 )
 
 // hazardFlags describe the deployment of the tested program.
@@ -116,7 +116,7 @@ func (f *testFlags) readDeployment() (err error) {
 	if f.Skip, err = readHazards("skip", f.skip); err != nil {
 		return err
 	}
-	_, wrongSignal := labs.ParseSignal(f.signal)
+	_, wrongSignal := scenario.ParseSignal(f.signal)
 	switch {
 	case wrongSignal != nil:
 		return exit.Usagef("--stop-signal: %w", wrongSignal)
@@ -124,8 +124,8 @@ func (f *testFlags) readDeployment() (err error) {
 		return exit.Usagef("--strict is empty; name some hazards, or leave out the equals sign")
 	case f.Instances < 0:
 		return exit.Usagef("--instances must be at least 1")
-	case f.partitions < 0 || f.partitions > labs.MaxPartitions:
-		return exit.Usagef("--partitions must be between 1 and %d", labs.MaxPartitions)
+	case f.partitions < 0 || f.partitions > scenario.MaxPartitions:
+		return exit.Usagef("--partitions must be between 1 and %d", scenario.MaxPartitions)
 	}
 	return nil
 }
@@ -136,8 +136,8 @@ func (f *testFlags) completeHazards() error {
 	switch {
 	case f.partitions > 1 && !partitioned:
 		return singlePartition(f.driver.Name())
-	case f.ordered && labs.HasPlaceholder(f.key):
-		return exit.Usagef("--ordered compares the messages of one key, so --key must not contain %s", labs.Placeholder)
+	case f.ordered && scenario.HasPlaceholder(f.key):
+		return exit.Usagef("--ordered compares the messages of one key, so --key must not contain %s", scenario.Placeholder)
 	}
 	f.defaults(partitioned)
 	return nil

@@ -10,7 +10,7 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/gate/tunnel"
+	"github.com/mqlab/mqlab/observe/tunnel"
 )
 
 // Host answers the calls of the mqlab in a container. A real broker runs on the host, behind the tunnel. Package rpc

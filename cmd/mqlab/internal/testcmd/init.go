@@ -11,8 +11,8 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 const configHead = "# mqlab test runs every test in this file. The keys are the flags of mqlab test --help-all.\ntests:\n"
@@ -47,8 +47,8 @@ func (a *Tester) initCommand() *cobra.Command {
 			if err := a.learn(ctx, &f, flags); err != nil {
 				return err
 			}
-			if len(f.probes) == 0 && f.defaultProbe() == labs.ProbeMock { // a mock alone would make it the only probe
-				f.probes, flags.Lookup("probe").Changed = []string{string(labs.ProbeMock), string(labs.ProbeState)}, true
+			if len(f.probes) == 0 && f.defaultProbe() == scenario.ProbeMock { // a mock alone would make it the only probe
+				f.probes, flags.Lookup("probe").Changed = []string{string(scenario.ProbeMock), string(scenario.ProbeState)}, true
 			}
 			checked := f // complete reads the message's file, and fills in defaults
 			if err := checked.complete(); err != nil {

@@ -17,11 +17,11 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/compose"
-	"github.com/mqlab/mqlab/gate/tunnel"
-	"github.com/mqlab/mqlab/gate/wire"
-	"github.com/mqlab/mqlab/internal/project"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore"
+	"github.com/mqlab/mqlab/observe/tunnel"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/sandbox/project"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/servicetest"
 )
 
 // insideServe runs a search or a test in a service's container. The standard input and output carry the tunnel.
@@ -88,7 +88,7 @@ func (a *Tester) serveInside(ctx context.Context, command []string) error {
 	if host.Searches {
 		err = j.search(ctx, command)
 	} else {
-		err = explore.Serve(ctx, link, command, func(t *explore.Test) error { return j.equip(ctx, t) })
+		err = servicetest.Serve(ctx, link, command, func(t *servicetest.Test) error { return j.equip(ctx, t) })
 	}
 	if err != nil && ctx.Err() == nil {
 		return exit.EnvironmentError(err)
@@ -113,7 +113,7 @@ func (j *insideJob) broker(ctx context.Context, product string) (brokers.Control
 	return j.opener.OpenAnother(ctx, control)
 }
 
-func (j *insideJob) equip(ctx context.Context, t *explore.Test) (err error) {
+func (j *insideJob) equip(ctx context.Context, t *servicetest.Test) (err error) {
 	p, _ := products.Of(t.Lab.Scenario.Product) // the greeting has shown that the host is the same build
 	product := p.Driver.Name()
 	t.Driver, t.State, t.Hide = p.Driver, j.opener.State, filterOf(t.Lab, j.Settings...).Masked
@@ -134,7 +134,7 @@ func (j *insideJob) equip(ctx context.Context, t *explore.Test) (err error) {
 }
 
 // localize replaces the host's paths in a test.
-func (j *insideJob) localize(t *labs.Test) {
+func (j *insideJob) localize(t *scenario.Test) {
 	for i, text := range t.Mocks {
 		if service, file, _ := strings.Cut(text, "="); j.Mocks[strings.TrimSpace(file)] != "" {
 			t.Mocks[i] = service + "=" + j.Mocks[strings.TrimSpace(file)]

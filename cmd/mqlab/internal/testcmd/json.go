@@ -8,11 +8,11 @@ import (
 	"unicode/utf8"
 
 	"github.com/mqlab/mqlab/internal/lazy"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // noteBrokenJSON follows a failed baseline run. Such a message is no usage error, because a program may expect it.
-func (a *Tester) noteBrokenJSON(sc *labs.Scenario) {
+func (a *Tester) noteBrokenJSON(sc *scenario.Scenario) {
 	for i, part := range sc.Parts() {
 		name := "the message"
 		if i > 0 {
@@ -30,7 +30,7 @@ var jsonStart = lazy.Regexp(`^\s*(\{|\[\s*["'{[])`)
 // jsonMistake says where a template that begins like JSON goes wrong, or returns "".
 func jsonMistake(template string) string {
 	// Each value is as long as its placeholder, so that the place is right for the user's own text.
-	body := strings.NewReplacer(labs.Placeholder, "123", labs.UUIDPlaceholder, "abcd-1").Replace(template)
+	body := strings.NewReplacer(scenario.Placeholder, "123", scenario.UUIDPlaceholder, "abcd-1").Replace(template)
 	var wrong *json.SyntaxError
 	if !jsonStart().MatchString(body) || !errors.As(json.Unmarshal([]byte(body), new(json.RawMessage)), &wrong) {
 		return ""

@@ -15,13 +15,13 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/compose"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore/timing"
-	"github.com/mqlab/mqlab/labs/survey"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/report/secret"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/servicetest/discover"
+	"github.com/mqlab/mqlab/servicetest/timing"
 )
 
 // learner finds the flags that a test on the command line lacks.
@@ -84,12 +84,12 @@ func (l *learner) command(more []string) string {
 var lineBreaks = strings.NewReplacer("\n", `'$'\n''`, "\r", `'$'\r''`, "\t", `'$'\t''`)
 
 // sketch returns a lab with the settings that the program needs to start.
-func (l *learner) sketch() *labs.Lab {
+func (l *learner) sketch() *scenario.Lab {
 	f := l.test
-	test := &labs.Test{Command: f.command, Env: f.env, Servers: f.servers, Setup: f.setup, Mocks: f.mocks, Create: f.create}
+	test := &scenario.Test{Command: f.command, Env: f.env, Servers: f.servers, Setup: f.setup, Mocks: f.mocks, Create: f.create}
 	test.Copies, test.Reach = f.copies, f.reach
 	test.Compose, test.ComposeFile, test.Image = f.compose, f.composeFile, f.image
-	return &labs.Lab{Scenario: labs.Scenario{Test: test}}
+	return &scenario.Lab{Scenario: scenario.Scenario{Test: test}}
 }
 
 // findSource starts the program until it has subscribed.
@@ -127,7 +127,7 @@ func (l *learner) findSource(ctx context.Context) error {
 }
 
 // choose sets the flags for the program's only subscription, or prints a command for each.
-func (l *learner) choose(d brokers.Driver, found survey.Found) error {
+func (l *learner) choose(d brokers.Driver, found discover.Found) error {
 	flagsFor := func(s wire.Subscription) []string {
 		flags := flagsOf(d, s)
 		if l.test.topic != "" {

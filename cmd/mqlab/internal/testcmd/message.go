@@ -7,14 +7,14 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/internal/textfile"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/explore"
-	"github.com/mqlab/mqlab/labs/history"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/report/testreport"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
+	"github.com/mqlab/mqlab/servicetest"
+	"github.com/mqlab/mqlab/servicetest/history"
 )
 
 // readMessage reads the file of --message, and turns the text of --replace into a placeholder.
@@ -28,7 +28,7 @@ func (f *testFlags) readMessage() (err error) {
 	if f.message == "" {
 		return exit.Usagef("--replace requires --message")
 	}
-	template, err := labs.TemplateFor(f.message, f.replace)
+	template, err := scenario.TemplateFor(f.message, f.replace)
 	if err != nil {
 		return exit.Usagef("--replace: %w", err)
 	}
@@ -65,7 +65,7 @@ func (f *testFlags) bodyOf(text string) (string, error) {
 }
 
 // adviseOnMessage follows a baseline run in which a message has arrived, and has proved nothing.
-func (a *Tester) adviseOnMessage(t *testreport.Test, clues explore.Clues) {
+func (a *Tester) adviseOnMessage(t *testreport.Test, clues servicetest.Clues) {
 	sc := &t.Lab.Scenario
 	if sc.Message == "" || sc.Request() != "" || t.Findings[0].Outcome != evidence.Inconclusive {
 		return

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
-	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/explore"
-	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/report/testreport"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/servicetest"
+	"github.com/mqlab/mqlab/servicetest/history"
 )
 
 func TestMessageIsNotBlamedForUnreadableWork(t *testing.T) {
@@ -24,9 +24,9 @@ func TestMessageIsNotBlamedForUnreadableWork(t *testing.T) {
 		tester := &Tester{Console: console.New(io.Discard, &text)}
 		tester.adviseOnMessage(&testreport.Test{
 			History:  h,
-			Lab:      &labs.Lab{Product: "rabbitmq", Scenario: labs.Scenario{Message: "order-{n}"}},
+			Lab:      &scenario.Lab{Product: "rabbitmq", Scenario: scenario.Scenario{Message: "order-{n}"}},
 			Findings: []evidence.Finding{{Outcome: evidence.Inconclusive}},
-		}, explore.Clues{BrokerPort: 25672})
+		}, servicetest.Clues{BrokerPort: 25672})
 		if blamed := strings.Contains(text.String(), "record --broker amqp://localhost:25672"); blamed == unreadable {
 			t.Errorf("with unreadable = %v, the advice is %q", unreadable, text.String())
 		}

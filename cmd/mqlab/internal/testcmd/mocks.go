@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/compose/container"
-	"github.com/mqlab/mqlab/gate/mock"
+	"github.com/mqlab/mqlab/observe/mock"
 )
 
 // adviseOnMocks prints a mapping for each request without an answer. The default answer matters only if it was not enough.

@@ -5,27 +5,27 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // nextFlag holds the later messages of a life cycle. On the command line each is a text, and in the configuration
 // file it may be a mapping.
-type nextFlag []labs.Next
+type nextFlag []scenario.Next
 
 func (*nextFlag) Type() string               { return "stringArray" }
 func (n *nextFlag) String() string           { return strings.Join(n.GetSlice(), " ") }
 func (n *nextFlag) Append(text string) error { return n.Set(text) }
 
 func (n *nextFlag) Set(text string) error {
-	*n = append(*n, labs.Next{Message: text})
+	*n = append(*n, scenario.Next{Message: text})
 	return nil
 }
 
 func (n *nextFlag) Replace(texts []string) error {
 	*n = nil
 	for _, text := range texts {
-		*n = append(*n, labs.Next{Message: text})
+		*n = append(*n, scenario.Next{Message: text})
 	}
 	return nil
 }
@@ -62,7 +62,7 @@ func readNext(value source.Node, wrong *source.Mistakes) (all nextFlag) {
 			}
 			own.take(flags, e, wrong)
 		}
-		all = append(all, labs.Next{
+		all = append(all, scenario.Next{
 			Message: own.message, Headers: own.headers, Queue: own.queue, Topic: own.topic, Request: own.request, Send: own.send, Route: own.route,
 		})
 	}
@@ -78,7 +78,7 @@ func (f *testFlags) completeNext(replace func(string) string) (err error) {
 		if n.Message, err = f.bodyOf(n.Message); err != nil {
 			return exit.Usagef("--next: %w", err)
 		}
-		var body labs.Scenario
+		var body scenario.Scenario
 		body.SetMessage(replace(n.Message))
 		n.Message, n.Base64, n.Request, n.Headers = body.Message, n.Base64 || body.Base64, replace(n.Request), slices.Clone(n.Headers)
 		for j, header := range n.Headers {
@@ -89,16 +89,16 @@ func (f *testFlags) completeNext(replace func(string) string) (err error) {
 }
 
 // commandOf takes a bare text for a request if it is a method and a URL, and for a command if a command sends the first message.
-func (f *testFlags) commandOf(n labs.Next) labs.Next {
-	_, address, isRequest := labs.ShortRequest(n.Message)
-	switch _, _, short := labs.ShortRequest(f.request); {
+func (f *testFlags) commandOf(n scenario.Next) scenario.Next {
+	_, address, isRequest := scenario.ShortRequest(n.Message)
+	switch _, _, short := scenario.ShortRequest(f.request); {
 	case n.Queue+n.Topic+n.Request+n.Send != "", n.Headers != nil:
 	case isRequest && strings.HasPrefix(address, "http"):
-		return labs.Next{Request: n.Message}
+		return scenario.Next{Request: n.Message}
 	case f.send != "":
-		return labs.Next{Send: n.Message}
+		return scenario.Next{Send: n.Message}
 	case f.request != "" && !short:
-		return labs.Next{Request: n.Message}
+		return scenario.Next{Request: n.Message}
 	}
 	return n
 }

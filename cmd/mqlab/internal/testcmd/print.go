@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
-	"github.com/mqlab/mqlab/labs/explore"
-	"github.com/mqlab/mqlab/labs/history"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/report/testreport"
+	"github.com/mqlab/mqlab/servicetest"
+	"github.com/mqlab/mqlab/servicetest/history"
+	"github.com/mqlab/mqlab/servicetest/verdict"
 )
 
 // printTest prints the hazards of a test, or all its faults.
@@ -59,7 +59,7 @@ func endedAtFailedRun(t *testreport.Test) bool {
 }
 
 // explain prints the notes of a finished test, and the clues to a failed set-up.
-func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
+func (a *Tester) explain(t *testreport.Test, clues servicetest.Clues) {
 	a.printForecast(t.History.Course.Forecast)
 	failed := t.BaselineFailed()
 	if failed && clues.Rows > 0 && t.History.Course.Obstacle == "" {
@@ -97,14 +97,14 @@ func (a *Tester) explain(t *testreport.Test, clues explore.Clues) {
 	}
 }
 
-func (a *Tester) adviseOnSchema(t *testreport.Test, clues explore.Clues) {
+func (a *Tester) adviseOnSchema(t *testreport.Test, clues servicetest.Clues) {
 	if clues.InSQL && !t.Lab.Scenario.Test.InContainer() {
 		a.Note("  if a table is missing, start your development database, or add --copy URL or --setup 'MIGRATION COMMAND'")
 	}
 }
 
 // quote prints the program's exits, its errors or its last lines, and its steps.
-func (a *Tester) quote(clues explore.Clues) {
+func (a *Tester) quote(clues servicetest.Clues) {
 	if clues.Exits > 0 {
 		a.Note("  the program has exited %d time(s), most recently with: %s", clues.Exits, clues.Exit)
 	}

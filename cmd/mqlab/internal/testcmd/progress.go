@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/mqlab/mqlab/assert/verdict"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/explore/progress"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/servicetest/progress"
+	"github.com/mqlab/mqlab/servicetest/verdict"
 )
 
 // status describes what a test is doing. A report without a count gets that of the latest report with one.

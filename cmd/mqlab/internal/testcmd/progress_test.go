@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mqlab/mqlab/assert/verdict"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
-	"github.com/mqlab/mqlab/labs/evidence"
-	"github.com/mqlab/mqlab/labs/explore/progress"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/servicetest/progress"
+	"github.com/mqlab/mqlab/servicetest/verdict"
 )
 
 func TestProgressTellsARepeatedEventFromADuplicate(t *testing.T) {

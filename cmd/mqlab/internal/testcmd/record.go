@@ -17,10 +17,10 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/samples"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/survey"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/servicetest/discover"
 )
 
 // recordFlags are the flags of record. Those that a test has too are in test.
@@ -138,10 +138,10 @@ func (a *Tester) record(ctx context.Context, f *recordFlags) (err error) {
 	r := &recording{Console: a.Console, flags: f, filter: filterOf(l.sketch()), file: samples.File{Broker: f.test.driver.Name()}}
 	if f.address.IsZero() {
 		r.full = func() { a.Say("that is enough; mqlab waits for the end of the command, or for Ctrl-C") }
-		take := func(ctx context.Context, p survey.Program, d brokers.Driver, at brokers.Address, protocol wire.Protocol) error {
-			wrote, err := p.Record(ctx, d, at, protocol, survey.Recording{Take: r.take})
+		take := func(ctx context.Context, p discover.Program, d brokers.Driver, at brokers.Address, protocol wire.Protocol) error {
+			wrote, err := p.Record(ctx, d, at, protocol, discover.Recording{Take: r.take})
 			if wrote {
-				r.file.Producer = &labs.SampleProducer{Command: f.test.command, Env: f.test.env, Folder: folderFrom(f.output)}
+				r.file.Producer = &scenario.SampleProducer{Command: f.test.command, Env: f.test.env, Folder: folderFrom(f.output)}
 			}
 			return err
 		}

@@ -10,10 +10,10 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/samples"
-	"github.com/mqlab/mqlab/cmd/mqlab/secret"
 	"github.com/mqlab/mqlab/internal/message"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/report/secret"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // recording collects the messages of record.
@@ -78,7 +78,7 @@ func (r *recording) save() error {
 		return errors.New("no message has arrived" + r.flags.advice())
 	}
 	path, plain := r.flags.output, r.file.Text()
-	t := secret.ReferInSamples(&labs.Test{Samples: r.file.Messages, Producer: r.file.Producer}, Surroundings(), os.Environ())
+	t := secret.ReferInSamples(&scenario.Test{Samples: r.file.Messages, Producer: r.file.Producer}, Surroundings(), os.Environ())
 	r.file.Messages, r.file.Producer = t.Samples, t.Producer
 	if err := console.CreatePrivate(path, r.file.Text()); err != nil {
 		return err

@@ -14,7 +14,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // requestFlags describe a tested service and the servers around it.
@@ -88,7 +88,7 @@ var httpHeader = regexp.MustCompile(`^([\w-]+):\s*`)
 func (f *testFlags) chooseOutlet() {
 	f.driver = brokers.None{}
 	usesAddress := strings.Contains(strings.Join(slices.Concat(f.env, f.command), " "), "${broker.")
-	if f.create != nil || usesAddress || slices.Contains(f.probes, string(labs.ProbeSent)) {
+	if f.create != nil || usesAddress || slices.Contains(f.probes, string(scenario.ProbeSent)) {
 		f.driver = products.All()[0].Driver
 	}
 	for _, p := range products.All() {
@@ -107,10 +107,10 @@ func (f *testFlags) defaultName() string {
 		return "jobs"
 	}
 	if !f.onlyRequests() {
-		return labs.Kebab(f.queue + f.topic)
+		return scenario.Kebab(f.queue + f.topic)
 	}
-	address := strings.ReplaceAll(requestURL.FindString(f.request), labs.UUIDPlaceholder, labs.Placeholder)
-	fixed, _, varies := strings.Cut(address, labs.Placeholder)
+	address := strings.ReplaceAll(requestURL.FindString(f.request), scenario.UUIDPlaceholder, scenario.Placeholder)
+	fixed, _, varies := strings.Cut(address, scenario.Placeholder)
 	if varies && !strings.Contains(fixed, "?") {
 		fixed = fixed[:strings.LastIndexByte(fixed, '/')]
 	}
@@ -118,5 +118,5 @@ func (f *testFlags) defaultName() string {
 	if u, err := url.Parse(fixed); err == nil {
 		word = strings.Trim(path.Base(u.Path), "./")
 	}
-	return labs.Kebab(cmp.Or(word, "requests"))
+	return scenario.Kebab(cmp.Or(word, "requests"))
 }

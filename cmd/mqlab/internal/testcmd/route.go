@@ -7,13 +7,13 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore"
-	"github.com/mqlab/mqlab/labs/source"
-	"github.com/mqlab/mqlab/labs/survey"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/report/testreport"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
+	"github.com/mqlab/mqlab/servicetest"
+	"github.com/mqlab/mqlab/servicetest/discover"
 )
 
 func (f *testFlags) bindRoute(s *pflag.FlagSet) {
@@ -27,7 +27,7 @@ func (f *testFlags) bindRoute(s *pflag.FlagSet) {
 func (f *testFlags) seeksRoute() bool { return f.send+f.sample == "" && f.route == message.Route{} }
 
 // addressed returns the subscriptions to which the test's route leads, or all if it names none of them.
-func (f *testFlags) addressed(found survey.Found) []wire.Subscription {
+func (f *testFlags) addressed(found discover.Found) []wire.Subscription {
 	subs := narrow(found.Subscriptions, func(s wire.Subscription) bool {
 		return slices.ContainsFunc(f.recorded.Messages, func(m message.Sample) bool { return m.To == s.To })
 	})
@@ -48,12 +48,12 @@ func (f *testFlags) addressed(found survey.Found) []wire.Subscription {
 }
 
 // adviseOnRoutes offers the program's routes if the test has taken none of them.
-func (a *Tester) adviseOnRoutes(t *testreport.Test, clues explore.Clues) {
+func (a *Tester) adviseOnRoutes(t *testreport.Test, clues servicetest.Clues) {
 	sc, routes := &t.Lab.Scenario, clues.Routes
 	if len(routes) == 0 || sc.Send+sc.Request() != "" || t.History.Setup.Replay {
 		return
 	}
-	given, name := sc.WithSample(labs.Fixture{Route: sc.Test.Route}, 0).Route, sc.Destination.Name()
+	given, name := sc.WithSample(scenario.Fixture{Route: sc.Test.Route}, 0).Route, sc.Destination.Name()
 	unnamed := given == message.Route{}
 	switch {
 	case clues.Bypassed:
@@ -80,7 +80,7 @@ func (a *Tester) adviseOnPatterns(routes []message.Route) {
 
 // commandWith returns the user's command line with more flags, each with its value. If that line could not be pasted
 // without showing a secret, it names only the flags.
-func commandWith(l *labs.Lab, flags []string) string {
+func commandWith(l *scenario.Lab, flags []string) string {
 	words := withFlags(os.Args, flags)
 	at := 1 + subcommandAt(words) // a variable for mqlab's own words would give away a password such as "test"
 	rest, ok := filterOf(l).ForShell(words[at:], os.Environ())

@@ -11,11 +11,11 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/samples"
-	"github.com/mqlab/mqlab/cmd/mqlab/secret"
-	"github.com/mqlab/mqlab/gate/moment"
 	"github.com/mqlab/mqlab/internal/message"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/observe/moment"
+	"github.com/mqlab/mqlab/report/secret"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // readSamples reads the file of --sample only once, because it may be a pipe.
@@ -55,7 +55,7 @@ func folderFrom(file string) string {
 
 // folderFor returns the working folder of a sample file's producer, or "" for that of the test. The latter serves if the
 // file has moved away from the files of the command.
-func folderFor(p *labs.SampleProducer, file string) string {
+func folderFor(p *scenario.SampleProducer, file string) string {
 	exists := func(path string) bool {
 		_, err := os.Stat(path)
 		return err == nil

@@ -11,15 +11,15 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
-	"github.com/mqlab/mqlab/gate/wire"
 	"github.com/mqlab/mqlab/internal/message"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/survey"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/servicetest/discover"
 )
 
 // search starts a program in a sandbox, before its test is complete. For a container, the host sends the exported fields.
 type search struct {
-	Test           *labs.Test
+	Test           *scenario.Test
 	Product        string // empty if the program chooses it
 	Login, Message string
 	Patience       time.Duration
@@ -29,7 +29,7 @@ type search struct {
 	note  func(Remark)
 }
 
-// searchResult is survey.Found in a form for JSON.
+// searchResult is discover.Found in a form for JSON.
 type searchResult struct {
 	Product, Failure string
 	Subscriptions    []wire.Subscription
@@ -37,8 +37,8 @@ type searchResult struct {
 	Created          []string
 }
 
-func (r searchResult) found() survey.Found {
-	found := survey.Found{Subscriptions: r.Subscriptions, Created: r.Created, Routes: map[wire.Subscription][]message.Route{}}
+func (r searchResult) found() discover.Found {
+	found := discover.Found{Subscriptions: r.Subscriptions, Created: r.Created, Routes: map[wire.Subscription][]message.Route{}}
 	for i, s := range r.Subscriptions {
 		found.Routes[s] = r.Routes[i]
 	}
@@ -47,7 +47,7 @@ func (r searchResult) found() survey.Found {
 
 // subscriptions runs the program until it has subscribed.
 func (s search) subscriptions(ctx context.Context) (r searchResult) {
-	err := s.run(ctx, func(ctx context.Context, p survey.Program, d brokers.Driver, at brokers.Address, protocol wire.Protocol) error {
+	err := s.run(ctx, func(ctx context.Context, p discover.Program, d brokers.Driver, at brokers.Address, protocol wire.Protocol) error {
 		found, err := p.Subscriptions(ctx, d, at, protocol)
 		r.Product, r.Subscriptions, r.Created = d.Name(), found.Subscriptions, found.Created
 		for _, s := range found.Subscriptions {
@@ -61,15 +61,15 @@ func (s search) subscriptions(ctx context.Context) (r searchResult) {
 	return r
 }
 
-// Note is that of survey.Program.Console.
+// Note is that of discover.Program.Console.
 func (s search) Note(format string, args ...any) { s.note(Remark{Text: fmt.Sprintf(format, args...)}) }
 
-type surveyRun func(context.Context, survey.Program, brokers.Driver, brokers.Address, wire.Protocol) error
+type surveyRun func(context.Context, discover.Program, brokers.Driver, brokers.Address, wire.Protocol) error
 
 // run calls use with the program and a private broker.
 func (s search) run(ctx context.Context, use surveyRun) (err error) {
-	p := survey.Program{Test: s.Test, Patience: s.Patience, State: s.state, Message: s.Message, Console: s}
-	world := &survey.World{Login: s.Login, Note: func(line string) { s.note(Remark{line, true}) }}
+	p := discover.Program{Test: s.Test, Patience: s.Patience, State: s.state, Message: s.Message, Console: s}
+	world := &discover.World{Login: s.Login, Note: func(line string) { s.note(Remark{line, true}) }}
 	defer func() { err = errors.Join(err, world.Stop()) }()
 	if err := world.Start(ctx, &p); err != nil {
 		return err
@@ -95,7 +95,7 @@ func (s search) run(ctx context.Context, use surveyRun) (err error) {
 
 // driver returns the chosen product, or else the product that the set-up or the program looks for.
 // It clears a set-up that has finished without a broker.
-func (s search) driver(ctx context.Context, p *survey.Program, world *survey.World) (brokers.Driver, error) {
+func (s search) driver(ctx context.Context, p *discover.Program, world *discover.World) (brokers.Driver, error) {
 	if s.Product != "" {
 		return products.Registry().Driver(s.Product)
 	}

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
-	"github.com/mqlab/mqlab/cmd/mqlab/secret"
-	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/internal/dotenv"
-	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/report/secret"
+	"github.com/mqlab/mqlab/report/testreport"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // Surroundings returns the texts outside a lab from which a program may get a secret.
@@ -20,7 +20,7 @@ func Surroundings() []string {
 func HideSecrets(text string) string { return secret.New(Surroundings()).Hide(text) }
 
 // filterOf returns the filter for a test. more holds further arguments or NAME=VALUE texts.
-func filterOf(l *labs.Lab, more ...string) *secret.Filter {
+func filterOf(l *scenario.Lab, more ...string) *secret.Filter {
 	texts := slices.Concat(Surroundings(), more)
 	for _, s := range l.Scenario.Test.Samples {
 		for _, h := range s.Headers {
@@ -31,7 +31,7 @@ func filterOf(l *labs.Lab, more ...string) *secret.Filter {
 }
 
 // checkVariables refuses a test that refers to a variable which is not set, before any server starts.
-func checkVariables(l *labs.Lab) error {
+func checkVariables(l *scenario.Lab) error {
 	if _, err := l.Expanded(os.LookupEnv); err != nil {
 		return exit.Usagef("%w", filterOf(l).HideError(err))
 	}

@@ -14,12 +14,12 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/linux"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/compose/container"
-	"github.com/mqlab/mqlab/gate/mock"
-	"github.com/mqlab/mqlab/gate/tunnel"
-	"github.com/mqlab/mqlab/internal/project"
-	"github.com/mqlab/mqlab/labs"
-	"github.com/mqlab/mqlab/labs/explore"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/observe/mock"
+	"github.com/mqlab/mqlab/observe/tunnel"
+	"github.com/mqlab/mqlab/sandbox/project"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
+	"github.com/mqlab/mqlab/servicetest"
 )
 
 // service is the running copy of a project. Neither a search nor a test changes its files or its databases, so one
@@ -31,7 +31,7 @@ type service struct {
 }
 
 // startService starts a test's service and its dependencies, without the brokers of some products.
-func (a *Tester) startService(ctx context.Context, test *labs.Test, products ...string) (_ *service, err error) {
+func (a *Tester) startService(ctx context.Context, test *scenario.Test, products ...string) (_ *service, err error) {
 	s := &service{mocks: map[string]string{}}
 	if s.opener, err = a.Opener(); err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func (a *Tester) withImages(ctx context.Context, o *compose.Opener) (_ context.C
 }
 
 // takeService returns the service that the search has started, or a new one.
-func (a *Tester) takeService(ctx context.Context, l *labs.Lab) (*service, error) {
+func (a *Tester) takeService(ctx context.Context, l *scenario.Lab) (*service, error) {
 	if s := a.searched.Swap(nil); s != nil && s.Suits(l.Product) {
 		return s, nil
 	} else if err := s.stop(); err != nil {
@@ -86,7 +86,7 @@ func (a *Tester) takeService(ctx context.Context, l *labs.Lab) (*service, error)
 
 // enter starts a test's service, and mqlab in the service's container. found gets the service's settings. The caller
 // must call Leave.
-func (a *Tester) enter(ctx context.Context, t *explore.Test, found func(settings []string), report func(error)) (*explore.Entered, error) {
+func (a *Tester) enter(ctx context.Context, t *servicetest.Test, found func(settings []string), report func(error)) (*servicetest.Entered, error) {
 	s, err := a.takeService(ctx, t.Lab)
 	if err != nil {
 		return nil, err
@@ -110,7 +110,7 @@ func (a *Tester) enter(ctx context.Context, t *explore.Test, found func(settings
 	if err != nil {
 		return nil, errors.Join(err, s.stop())
 	}
-	return &explore.Entered{ReadWriteCloser: v, Origins: s.Origins(), Explain: s.Explain, Leave: func() { report(errors.Join(v.leave(), s.stop())) }}, nil
+	return &servicetest.Entered{ReadWriteCloser: v, Origins: s.Origins(), Explain: s.Explain, Leave: func() { report(errors.Join(v.leave(), s.stop())) }}, nil
 }
 
 // visit is an mqlab in a service's container.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
-	"github.com/mqlab/mqlab/cmd/mqlab/report"
-	"github.com/mqlab/mqlab/labs/source"
+	"github.com/mqlab/mqlab/report"
+	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // suiteFlags select among the tests of a configuration file.

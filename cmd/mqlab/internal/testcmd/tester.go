@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
-	"github.com/mqlab/mqlab/cmd/mqlab/scheduler"
-	"github.com/mqlab/mqlab/cmd/mqlab/testreport"
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/internal/dotenv"
+	"github.com/mqlab/mqlab/labs/scheduler"
+	"github.com/mqlab/mqlab/report/testreport"
 )
 
 // Tester runs tests. Its fields are all that it needs from the rest of mqlab.

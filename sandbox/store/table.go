@@ -1,0 +1,56 @@
+// Package store reads the data that a program keeps in databases and files, as tables. It never changes or
+// blocks that data.
+//
+// # Blind spots
+//
+//   - A database that only Redis's MOVE, a script's SELECT, or MongoDB's bulkWrite or $merge reaches is not read.
+//   - With Redis 6, a key shows only whether it expires, and not when.
+package store
+
+import (
+	"time"
+
+	"github.com/mqlab/mqlab/scenario"
+)
+
+// Table is an SQL table, a collection, or a family of Redis keys or of files whose names differ only in their IDs.
+type Table struct {
+	Kind  scenario.ProbeKind // ProbeFile for files
+	Store string             // the server or the SQLite database, as a moment's target names it; empty for files
+	// Name is what the user calls the table: payments, billing.accounts, order:# or out/order-#.json.
+	Name    string
+	Columns []string // of an SQL table, even if it is empty
+	// Partial is set if Rows holds only the rows that were added or changed since the store was first read. A large table
+	// stays partial. A smaller one may be partial while it is unchanged, and is whole from its first change on.
+	Partial    bool
+	References []Reference
+	Rows       []Row
+}
+
+// Reference is a foreign key to a table of the same store.
+type Reference struct {
+	Columns []string
+	Table   string
+	To      []string
+}
+
+// Row is a row, a document, a Redis value or an element of one, a file or a line. It is never changed once it is read.
+type Row struct {
+	// Key tells the row from the others of its table, and stays the same when a value changes. It may be empty.
+	Key string
+	// Values holds the columns as text. Numbers are decimal, and NULL is "null". The fields of JSON objects and
+	// of documents are columns too, as in payload.amount.
+	Values  map[string]string
+	Expires bool // the server is going to remove the row by itself
+	// Until is the time at which it does so. It is zero if that is unknown, and in all but a whole table.
+	Until time.Time `json:",omitzero"`
+}
+
+// Unread is a place that could not be read.
+type Unread struct {
+	Store string // as in Table
+	Name  string // for the user
+	Err   error
+	// Unnamed marks a forbidden table that no request names, although a function or TLS may hide a change to it.
+	Unnamed bool
+}

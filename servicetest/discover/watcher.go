@@ -1,0 +1,94 @@
+package discover
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/observe/wire"
+)
+
+// watcher collects the subscriptions.
+type watcher struct {
+	wire.Unwatched
+	guard         *guard
+	mu            sync.Mutex
+	subscriptions []wire.Subscription
+	latest        time.Time
+	lacking       []string
+	refused       error
+}
+
+func (w *watcher) Subscribed(s wire.Subscription) {
+	if s.Implicit {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	i := slices.IndexFunc(w.subscriptions, func(o wire.Subscription) bool {
+		return o.To == s.To && (o.By == s.By || o.By == "" || s.By == "")
+	})
+	if i < 0 {
+		w.subscriptions, w.latest = append(w.subscriptions, s), time.Now()
+	} else if s.By != "" {
+		w.subscriptions[i].By = s.By
+	}
+}
+
+func (w *watcher) Missing(name string) { w.Lacks(name) }
+
+func (w *watcher) Lacks(name string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !slices.Contains(w.lacking, name) {
+		w.lacking = append(w.lacking, name)
+	}
+}
+
+func (w *watcher) Refused(why error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.refused = why
+}
+
+func (w *watcher) refusal() error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.refused
+}
+
+func (w *watcher) missing() []string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.Clone(w.lacking)
+}
+
+// complete reports whether the program has made all its subscriptions. A framework may subscribe to its
+// private queues first, so these get more time.
+func (w *watcher) complete() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	quiet := privateFirst
+	if slices.ContainsFunc(w.subscriptions, func(s wire.Subscription) bool { return !private(s) }) {
+		quiet = burst
+	}
+	return w.subscriptions != nil && time.Since(w.latest) > quiet
+}
+
+// lasting returns the subscriptions without the private queues of a framework, if any other is left.
+func (w *watcher) lasting() []wire.Subscription {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	lasting := slices.DeleteFunc(slices.Clone(w.subscriptions), private)
+	if len(lasting) == 0 {
+		return slices.Clone(w.subscriptions)
+	}
+	return lasting
+}
+
+// private reports whether a queue looks like a framework's own. A server-named queue with a binding does not.
+func private(s wire.Subscription) bool {
+	_, bound := message.OfAlias(s.To)
+	return s.Vanishes && !bound
+}

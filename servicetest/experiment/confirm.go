@@ -1,0 +1,95 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/observe/moment"
+	"github.com/mqlab/mqlab/servicetest/history"
+	"github.com/mqlab/mqlab/servicetest/progress"
+	"github.com/mqlab/mqlab/servicetest/run"
+	"github.com/mqlab/mqlab/servicetest/run/wait"
+)
+
+// repetitions gives a race several chances to return.
+const repetitions = 3
+
+// confirm repeats a fault whose failure counts, unless another fault has confirmed the same defect. A program that has
+// used up its whole patience has had its chance.
+func (r *runner) confirm(ctx context.Context, l link) (*trial, error) {
+	t, e, pace := r.test, l.entry, l.entry.pace
+	first, err := r.firstTry(ctx, l)
+	if err != nil {
+		return nil, err
+	}
+	if pace == wait.Small && !first.Trial.Struck() {
+		t.paces.passOn(e.fault)
+	}
+	if !first.Result.Fails() || waitedOut(first, run.Patience(t.Scenario)) || r.isConfirmed(first) {
+		return first, nil
+	}
+	r.suspect(e)
+	t.Progress(progress.Progress{Phase: progress.Suspected, Name: e.fault.Name, Description: first.Result.Described(), Finding: first.Result})
+	for range repetitions {
+		again, err := r.try(ctx, e, pace.Careful())
+		if errors.Is(context.Cause(ctx), ErrBudget) { // the failure must not pass for a fault that was left out
+			return first, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		if again.Result.Fails() {
+			r.with(func() { r.confirmed = append(r.confirmed, defectOf(first)) })
+			return first, nil
+		}
+	}
+	first.Finding = t.judge.Sporadic(first.Finding)
+	return first, nil
+}
+
+func waitedOut(t *trial, patience time.Duration) bool {
+	c := t.got.History.Course
+	return t.Trial.Stall != nil && c.Ended.Sub(c.Started) > patience
+}
+
+// suspect keeps further faults from beginning until a fault is done, if its failure would end the test. The processors
+// then belong to the runs that decide.
+func (r *runner) suspect(e *entry) {
+	if e.known.Setup.Choice.FailFast {
+		r.with(func() { r.suspects = append(r.suspects, e) })
+	}
+}
+
+// awaitSuspects returns when a fault may begin.
+func (r *runner) awaitSuspects() {
+	var suspects []*entry
+	r.with(func() { suspects = slices.Clone(r.suspects) })
+	for _, suspect := range suspects {
+		<-suspect.done
+	}
+}
+
+// defect is what two failures must share for one to confirm the other.
+type defect struct {
+	cause, after string
+	places       string // the places that differ
+}
+
+func defectOf(t *trial) defect {
+	var places []string
+	for _, m := range slices.Concat(t.Messages, t.Trial.Comparison.Earlier, []history.Message{{Differences: t.Trial.Totals}}) {
+		for _, d := range m.Differences {
+			places = append(places, d.Place)
+		}
+	}
+	slices.Sort(places)
+	return defect{cause: t.Result.Cause, after: moment.General(t.Trial.After), places: fmt.Sprint(slices.Compact(places))}
+}
+
+func (r *runner) isConfirmed(t *trial) (confirmed bool) {
+	r.with(func() { confirmed = slices.Contains(r.confirmed, defectOf(t)) })
+	return confirmed
+}

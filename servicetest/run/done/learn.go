@@ -1,0 +1,54 @@
+package done
+
+import (
+	"context"
+
+	"github.com/mqlab/mqlab/sandbox/store"
+	"github.com/mqlab/mqlab/servicetest/ledger"
+	"github.com/mqlab/mqlab/servicetest/run/done/footprint"
+)
+
+// FindQueue notes which records belong to a job queue. The first job must have come.
+func (c *Tracker) FindQueue() {
+	fetch := ledger.Read(c.Ledger, func(r *ledger.Records) []string { return r.Queue.Request })
+	c.queue = store.Queue{Server: c.Profile.Jobs.Server, Fetch: fetch}
+}
+
+// Learn takes what the survey has shown.
+func (c *Tracker) Learn(b footprint.Baseline) {
+	c.usual, c.results = footprint.Learn(b), map[string]footprint.Result{}
+}
+
+// HasLearned reports whether there is a footprint.
+func (c *Tracker) HasLearned() bool { return c.usual != nil }
+
+// Save encodes what the tracker has learned, or returns nil.
+func (c *Tracker) Save() ([]byte, error) {
+	if c.usual == nil {
+		return nil, nil
+	}
+	return c.usual.Save()
+}
+
+// Load takes the result of Save in an earlier run.
+func (c *Tracker) Load(data []byte) (err error) {
+	c.FindQueue()
+	if data == nil {
+		return nil
+	}
+	if c.usual, err = footprint.Load(data, c.Exempt); err != nil {
+		return err
+	}
+	c.results = map[string]footprint.Result{}
+	for _, p := range c.usual.Places() {
+		c.Stores.Follow(p.Store, p.Name)
+	}
+	return nil
+}
+
+// Confirm holds the footprint against a message of a second instance.
+func (c *Tracker) Confirm(ctx context.Context, m *ledger.Message) {
+	if c.usual != nil {
+		c.usual.Confirm(c.Look(ctx, false), m.Number)
+	}
+}

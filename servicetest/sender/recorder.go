@@ -1,0 +1,115 @@
+package sender
+
+import (
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/mqlab/mqlab/observe/operation"
+	"github.com/mqlab/mqlab/observe/tracer"
+)
+
+// recorder watches one run of a command.
+type recorder struct {
+	Replayable
+	starts int
+	words  string // the command's arguments and variables
+
+	mu                 sync.Mutex
+	began, lastRequest time.Time
+	server, target     string
+	connection         string
+	sent, received     []byte
+	files              files
+	didMore            bool // than talk to one server over one connection
+}
+
+func newRecorder(c Replayable) *recorder {
+	return &recorder{Replayable: c, began: c.Now(), files: files{}}
+}
+
+func (r *recorder) with(f func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f()
+}
+
+func (r *recorder) attach(t *tracer.Options) {
+	r.starts++
+	r.words = strings.Join(slices.Concat(t.Command, t.Env), " ")
+	t.Route, t.RouteSocket = r.routing(t.Route), r.routing(t.RouteSocket)
+	t.Change = func(c tracer.Change) {
+		r.with(func() {
+			r.expect(&r.connection, c.Connection)
+			r.target = c.Target
+			r.sent, r.lastRequest = append(r.sent, c.Data...), r.Now()
+			r.didMore = r.didMore || c.Verb != "send" || c.Datagram
+		})
+	}
+	t.Answered = func(c tracer.Change) {
+		r.with(func() {
+			r.expect(&r.connection, c.Connection)
+			r.received = append(r.received, c.Data...)
+		})
+	}
+	t.Reading = func(path string) {
+		if !r.Provided(path) {
+			r.with(func() { r.files.add(r.Files, r.Files.Original(path)) })
+		}
+	}
+}
+
+// routing notes each connection, because one to a broker or a mock causes no change.
+func (r *recorder) routing(route func(tracer.Destination) tracer.Route) func(tracer.Destination) tracer.Route {
+	if route == nil {
+		return nil
+	}
+	return func(to tracer.Destination) tracer.Route {
+		server := to.Addr.String()
+		if to.Host != "" {
+			server = net.JoinHostPort(to.Host, strconv.Itoa(int(to.Addr.Port())))
+		}
+		r.with(func() {
+			r.expect(&r.server, server)
+			r.didMore = r.didMore || to.Path != ""
+		})
+		return route(to)
+	}
+}
+
+// expect keeps the first value of something of which there must be only one. It needs the lock.
+func (r *recorder) expect(only *string, value string) {
+	if *only == "" {
+		*only = value
+	}
+	r.didMore = r.didMore || *only != value
+}
+
+// take returns the run, if it was a single conversation with Redis. The command must have ended.
+func (r *recorder) take() (_ *take, replayable bool) {
+	t := &take{server: r.server, target: r.target, began: r.began, lasted: r.Now().Sub(r.began), files: r.files}
+	t.requests, t.answers = split(r.sent), split(r.received)
+	if allAnswered := len(t.requests) > 0 && len(t.answers) == len(t.requests); r.didMore || !allAnswered {
+		return nil, false
+	}
+	t.values = valuesIn(t.requests, period{r.began, r.lastRequest})
+	t.given = slices.DeleteFunc(t.values.uuids(), func(id string) bool { return !strings.Contains(r.words, id) })
+	t.given = append(t.given, r.files.containing(r.Files, t.values.uuids())...)
+	t.values = t.values.without(t.given)
+	return t, true
+}
+
+// split returns the commands or the answers in a stream, or nil if it holds anything else.
+func split(stream []byte) (messages []string) {
+	for len(stream) > 0 {
+		size, message, err := operation.SplitRedis(stream, true)
+		if err != nil {
+			return nil
+		}
+		messages, stream = append(messages, string(message)), stream[size:]
+	}
+	return messages
+}
