@@ -61,9 +61,9 @@ func TestOneLoginServesCopiesAndProbes(t *testing.T) {
 	}
 
 	if _, err := read(connect.WithLogin(t.Context(), connect.Login("another"+login)), stock); err == nil || !strings.Contains(err.Error(), "--login") {
-		t.Errorf("in place, with the login of another user: got %v", err)
+		t.Errorf("outside the sandbox, with the login of another user: got %v", err)
 	}
 	if got, err := read(connect.WithLogin(t.Context(), connect.Login(login)), stock); got != "5" {
-		t.Errorf("in place: got %q and %v", got, err)
+		t.Errorf("outside the sandbox: got %q and %v", got, err)
 	}
 }

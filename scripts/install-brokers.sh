@@ -58,7 +58,7 @@ from_conda() {
 has mongod || from_conda mongodb mongod mongodb "the tests with MongoDB are skipped"
 from_conda rabbitmq4 rabbitmq-server rabbitmq-server=4.2.5 "MQLAB_TEST=full fails"
 
-# moto emulates SQS. The tests of labs/servers look into this folder.
+# moto emulates SQS. The tests of the sandbox look into this folder.
 moto=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/moto
 if has moto_server || has "$moto/bin/moto_server"; then
   echo "moto is installed"

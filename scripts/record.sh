@@ -36,7 +36,7 @@ build_go() { cp consumer.go.txt consumer.go && go build -mod=mod -o consumer con
 load() {
   name=$1 variant=$2 framework='' packages=() build=(true) before=(true) variables=() command=()
   report='' summary='' hazard='' remedy='' guide='' product='' surprise=''
-  broker='' server='' send='' setup='' request='' message='task-{n}' probe='' flags=() faults=() sandbox=() in_place=()
+  broker='' server='' send='' setup='' request='' message='task-{n}' probe='' flags=() faults=() sandbox=() probed=()
   # shellcheck source=/dev/null
   source "$record/$name/entry.sh"
   if [ "$variant" = sandbox ]; then faults+=("${sandbox[@]}"); fi
@@ -82,7 +82,7 @@ run_test() (
     target+=(--message "$message") probe=${probe:-file: done.txt}
   fi
   local provider=real
-  if [ "$variant" = sandbox ]; then provider=simulated; else target+=(--probe "$probe" "${in_place[@]}"); fi
+  if [ "$variant" = sandbox ]; then provider=simulated; else target+=(--probe "$probe" "${probed[@]}"); fi
   if [ -n "$broker" ]; then target+=(--broker "$broker=$provider" "${environment[@]/#/--env=}"); fi
   if [ -n "$request" ]; then
     target+=(--request "${request/PORT/$port}" ${broker:+--create "$queue"})

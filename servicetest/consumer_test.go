@@ -68,10 +68,6 @@ func TestMain(m *testing.M) {
 		run(openJobQueue())
 		return
 	}
-	if name == pusher {
-		pushOrders(os.Getenv("MARK") != "")
-		return
-	}
 	if l, ok := lifeCycles[name]; ok {
 		l.run()
 		return

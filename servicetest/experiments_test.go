@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/url"
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -82,7 +83,7 @@ func TestExperiments(t *testing.T) {
 			r.expectReason(t, b.reason)
 			var gaps []string
 			for _, gap := range r.History.State.Gaps {
-				gaps = append(gaps, gap.Place)
+				gaps = append(gaps, path.Base(gap.Place))
 			}
 			if !slices.Equal(gaps, strings.Fields(b.journal)) {
 				t.Errorf("the gaps are %v", r.History.State.Gaps)

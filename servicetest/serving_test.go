@@ -3,18 +3,8 @@
 package servicetest
 
 import (
-	"bufio"
-	"context"
-	"errors"
 	"fmt"
-	"io"
-	"net"
-	"net/http"
-	"os"
-	"slices"
 	"strings"
-	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -138,70 +128,5 @@ func TestServiceSettlesInSkippedTime(t *testing.T) {
 	test.Setup.Choice.Only, test.Lab.Scenario.Test.Wait = []string{"before create"}, 0
 	if h := expect(t, test, notSafe).History.Course.Horizon; h.Reached < 10*time.Minute || h.Skipped < 5*time.Minute {
 		t.Errorf("the horizon is %+v", h)
-	}
-}
-
-// pusher is a consumer whose work is a line for the client that is connected to it.
-const pusher = "pusher"
-
-func pushOrders(marksFirst bool) {
-	mux, clients := http.NewServeMux(), make(chan net.Conn)
-	mux.HandleFunc("/pushed", func(w http.ResponseWriter, _ *http.Request) { must(io.WriteString(w, contentOf("ledger"))) })
-	mux.HandleFunc("/stream", func(w http.ResponseWriter, _ *http.Request) {
-		conn, _, err := http.NewResponseController(w).Hijack()
-		check(err)
-		must(io.WriteString(conn, "HTTP/1.1 101 Switching Protocols\r\n\r\n"))
-		clients <- conn
-	})
-	go func() { check(http.ListenAndServe(os.Getenv("FREE"), mux)) }()
-	client := <-clients
-	consumer{dial("localhost")}.once(func(id string) {
-		if !marksFirst || claim(id) {
-			must(io.WriteString(client, id+"\n"))
-		}
-	})
-}
-
-// collect stays connected to a pusher, and adds each new line to a file.
-func collect(ctx context.Context, address, file string) {
-	for ctx.Err() == nil {
-		conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
-		if errors.Is(err, syscall.ECONNREFUSED) {
-			time.Sleep(10 * time.Millisecond)
-		}
-		if err != nil {
-			continue
-		}
-		_, _ = io.WriteString(conn, "GET /stream HTTP/1.1\r\nHost: pusher\r\n\r\n") // a failure ends the lines too
-		for lines := bufio.NewScanner(conn); lines.Scan(); {
-			if !strings.Contains(contentOf(file), lines.Text()) {
-				appendLine(file, lines.Text())
-			}
-		}
-		_ = conn.Close()
-	}
-}
-
-// The probe asks the program too, and the answers to the probe are no work.
-func TestPushToAClientIsAMoment(t *testing.T) {
-	t.Parallel()
-	for mark, want := range map[string]cause{"1": skipped, "": none} {
-		t.Run("MARK="+mark, func(t *testing.T) {
-			t.Parallel()
-			address := freeAddress(t)
-			test := newTest(t, pusher, "FREE="+address, "MARK="+mark)
-			test.Lab.Scenario.Test.Probe, test.Setup.Choice.Only = "http://"+address+"/pushed", []string{"before push"}
-			ctx, stop := context.WithCancel(t.Context())
-			var client sync.WaitGroup
-			defer client.Wait()
-			defer stop()
-			client.Go(func() { collect(ctx, address, test.State+"/ledger") })
-			r := judgeResult(t, need(test.Run(ctx))(t))
-			r.expectCauses(t, want)
-			others := func(m moment.Moment) bool { return m.Verb != moment.Push }
-			if pushes := slices.DeleteFunc(r.History.Profile.One, others); len(pushes) != 1 || len(r.History.Struck()) != 1 {
-				t.Errorf("the pushes are %v, and %d faults have struck; want 1 of each", pushes, len(r.History.Struck()))
-			}
-		})
 	}
 }

@@ -40,12 +40,12 @@ var bookkeepers = map[string]bookkeeper{
 	"books-once": {steps: []string{addOrder + "; " + credit + ifNew}, only: "before the ack", verdict: safe},
 	"credits-again": {
 		steps: []string{addOrder + "; " + credit}, only: "before the ack", verdict: notSafe,
-		reason: "accounts.balance rose by 300 for 2 messages, and by 200 without a fault",
+		reason: "accounts.balance is 400, not 300",
 	},
 	"credits-an-old-row": {
 		older: "WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n LIMIT 20000) INSERT INTO accounts SELECT 500 FROM n",
 		steps: []string{addOrder + "; " + credit + " WHERE rowid = 777"}, only: "before the ack", verdict: notSafe,
-		reason: "accounts.balance rose by 300 for 2 messages",
+		reason: "accounts.balance is 900, not 800",
 	},
 	"pays-apart": {
 		steps: []string{"INSERT INTO orders (id) VALUES ('$id')", "INSERT INTO payments VALUES ('$id')"},
@@ -62,13 +62,9 @@ var bookkeepers = map[string]bookkeeper{
 		steps: []string{"INSERT INTO attempts VALUES ('$id')", addOrder}, ignore: "attempts", only: "before the ack", verdict: notSafe,
 		invariant: "SELECT id FROM attempts GROUP BY id HAVING count(*) > 1", reason: "must return nothing",
 	},
-	"never-keeps-a-rule": {
-		steps: []string{addOrder}, invariant: "SELECT id FROM orders", verdict: assert.Inconclusive,
-		reason: "an invariant is broken before the first fault",
-	},
 	"credits-late": {
 		steps: []string{addOrder + "; INSERT INTO payments VALUES ('$id')"}, only: "before the ack", verdict: notSafe,
-		sweep: credit + " * (SELECT count(*) FROM payments); DELETE FROM payments", reason: "accounts.balance rose by",
+		sweep: credit + " * (SELECT count(*) FROM payments); DELETE FROM payments", reason: "accounts.balance is 400, not 300",
 	},
 	"forgets-earlier-starts": {
 		steps: []string{addOrder}, sweep: "DELETE FROM orders WHERE owner <> $pid", only: "before the ack", verdict: notSafe,

@@ -24,7 +24,7 @@ type Relay struct {
 	// Way returns the TCP address to dial in place of a server, or "". A Unix socket that has such a
 	// way is relayed even if it is not listed. Set Way before Open; it may be nil.
 	Way func(server string) string
-	// Tamper may change each piece of the program's data in place, and returns true if the answer is to be
+	// Tamper may overwrite each piece of the program's data, and returns true if the answer is to be
 	// lost. With Tamper, every server is relayed. Set Tamper before Open; it may be nil.
 	Tamper func(request []byte) (loseAnswer bool)
 	// Away reports whether a server is to refuse a new connection. Set Away before Open; it may be nil.

@@ -67,11 +67,11 @@ func (l *loop) decode(c *call) (Change, bool) {
 	case unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2:
 		return rename(v, at(0, 1), at(2, 3))
 	}
-	return l.decodeInPlace(c)
+	return l.decodeWrite(c)
 }
 
-// decodeInPlace describes a call that changes an existing file or sends data.
-func (l *loop) decodeInPlace(c *call) (Change, bool) {
+// decodeWrite describes a call that changes an existing file or sends data.
+func (l *loop) decodeWrite(c *call) (Change, bool) {
 	here := func(path int) string { return c.path(unix.AT_FDCWD, path) }
 	switch c.number() {
 	case unix.SYS_TRUNCATE:

@@ -75,11 +75,11 @@ func (l *loop) paused(thread int) {
 	}
 	switch c.number() {
 	case unix.SYS_PPOLL:
-		l.shortenInPlace(c, 2, missed, time.Nanosecond)
+		l.shortenBehind(c, 2, missed, time.Nanosecond)
 	case unix.SYS_PSELECT6:
-		l.shortenInPlace(c, 4, missed, time.Nanosecond)
+		l.shortenBehind(c, 4, missed, time.Nanosecond)
 	case sysSelect:
-		l.shortenInPlace(c, 4, missed, time.Microsecond)
+		l.shortenBehind(c, 4, missed, time.Microsecond)
 	default:
 		w := l.waits[thread]
 		if w == nil || c.number() != unix.SYS_RESTART_SYSCALL && (w.restarted || w.number != c.number()) {
@@ -133,8 +133,8 @@ func over(timeout uint64, skipped time.Duration) bool {
 	return int32(timeout) >= 0 && int64(int32(timeout)) <= skipped.Milliseconds()
 }
 
-// shortenInPlace shortens the remaining time, to which the argument n points.
-func (l *loop) shortenInPlace(c *call, n int, by, unit time.Duration) {
+// shortenBehind shortens the remaining time, to which the argument n points.
+func (l *loop) shortenBehind(c *call, n int, by, unit time.Duration) {
 	if by == 0 {
 		return
 	}

@@ -25,7 +25,7 @@ const mounter = "mqlab-mounter"
 type order struct {
 	Layers   []layer
 	Rootless bool
-	Root     *root  // nil if the layers cover their folders in place
+	Root     *root  // nil if the layers cover their folders where they are
 	Stage    string // the folder in which that root is put together
 	Fresh    bool   // the layers have no writes yet
 }
@@ -53,7 +53,7 @@ func init() {
 	os.Exit(0)
 }
 
-// enter creates the namespace, and keeps it in place of an earlier one.
+// enter creates the namespace, and keeps it instead of an earlier one.
 func (o *overlay) enter(ctx context.Context, layers []layer, fresh bool) (map[string]string, error) {
 	c, rootless := exec.CommandContext(ctx, "/proc/self/exe"), os.Geteuid() != 0
 	c.Args, c.SysProcAttr = []string{mounter}, &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWNS, Setpgid: true}

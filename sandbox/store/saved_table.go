@@ -68,7 +68,7 @@ func SaveTable(ctx context.Context, p scenario.Probe, name, block, path string) 
 	return s, nil
 }
 
-// Close leaves the file in place.
+// Close keeps the file.
 func (s *SavedTable) Close() error { return s.file.Close() }
 
 // Change compares the table with its present state. Without suspects, it reads every row.

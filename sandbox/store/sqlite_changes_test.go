@@ -12,7 +12,7 @@ import (
 	"github.com/mqlab/mqlab/observe/confine"
 )
 
-// randomChange returns a statement that may split, merge, free or reuse pages, or overwrite a long value in place.
+// randomChange returns a statement that may split, merge, free or reuse pages, or overwrite a long value.
 func randomChange(random *rand.Rand) string {
 	table, id := []string{"a", "b", "keyed"}[random.IntN(3)], random.IntN(600)
 	long := fmt.Sprintf("printf('%%.9000c%d', 'x')", random.IntN(10))

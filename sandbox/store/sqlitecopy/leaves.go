@@ -96,7 +96,7 @@ func varint(b []byte) (n int64) {
 	return n<<8 | int64(b[8])
 }
 
-// Overwritten reports whether a value that is longer than a page may have changed in place, which leaves its leaf as
+// Overwritten reports whether a value that is longer than a page may have changed on its own pages, which leaves its leaf as
 // it was. The further pages of such a value begin with the number of the next one, as the list of free pages does.
 func (m *Mirror) Overwritten(earlier *Mirror) bool {
 	return m.hasChangedOverflow(earlier, func(next, was []byte) bool { return next[0] == 0 && bytes.Equal(next, was) })

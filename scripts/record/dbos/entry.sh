@@ -6,5 +6,5 @@ setup='psql --username postgres --command "CREATE TABLE paid (id text); CREATE T
 request='POST http://127.0.0.1:PORT/orders'
 probe='postgres://postgres@127.0.0.1/postgres: SELECT id FROM paid'
 command=(python3 ./shop.py)
-in_place=(--probe "${probe/paid/shipped}")
+probed=(--probe "${probe/paid/shipped}")
 faults=(--retry --ignore 'dbos.*')

@@ -8,5 +8,5 @@ probe='data/gitea.db: SELECT name FROM issue'
 command=(sh -c 'exec "$0" web --work-path "$PWD"' ./conda/bin/gitea)
 flags=(--header "Authorization=Basic $(printf tester:only-for-this-test | base64)" --mock localhost:12112 --event mock --code code.gitea.io/gitea)
 faults=(--instances 1)
-in_place=(--disposable)
+probed=(--disposable)
 sandbox=(--ignore data/indexers --ignore data/queues --fail-fast)

@@ -8,5 +8,5 @@ message='{"issue": {"project_id": 1, "subject": "task-{n}"}}'
 probe='redmine.db: SELECT subject FROM issues'
 command=(sh -c 'exec bundle exec rackup --server webrick --env production --host 127.0.0.1 --port $PORT')
 flags=(--header "Authorization=Basic $(printf admin:admin | base64)" --mock smtp://localhost:12525 --event mock)
-in_place=(--disposable)
+probed=(--disposable)
 sandbox=(--fail-fast)
