@@ -10,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/observe/wire"
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/ledger"
+	"github.com/mqlab/mqlab/servicetest/protect/harm"
 	"github.com/mqlab/mqlab/servicetest/run/baseline"
 	"github.com/mqlab/mqlab/servicetest/run/clock"
 	"github.com/mqlab/mqlab/servicetest/run/instance"
@@ -39,7 +40,8 @@ type Knowledge struct {
 	LastLine    moment.Line   // the latest moments without a fault
 	EventServer string        // see probes.Prober
 	Erased      []string      // the places that the survey's restart has emptied
-	Tallies     []string      // see upkeep.tallies
+	Edits       harm.Usual
+	Tallies     []string // see upkeep.tallies
 }
 
 // Surveyed reports whether the program has had messages.
@@ -55,6 +57,9 @@ func (r *running) knowledge() (k Knowledge, err error) {
 	k.Ledger, k.Clock, k.Waits, k.Background = new(r.Ledger.Knowledge()), r.Clock.Facts(), r.Waiter.Known, r.Profiler.Background
 	k.LastLine = ledger.Read(r.Ledger, func(records *ledger.Records) moment.Line { return records.Trials[0].Line })
 	k.RowsLast, k.Sending, k.EventServer = r.Prober.Retention.Lasted, r.Feeder.Took(), r.Prober.EventServer()
+	if r.data != nil {
+		k.Edits = r.data.Guard.Usual()
+	}
 	k.Tallies, k.Erased = r.known.Tallies, r.known.Erased
 	if !r.known.Surveyed() { // all runs that are compared must leave out the same
 		k.Tallies, k.Erased = r.upkeep.tallies(), r.erased

@@ -67,6 +67,7 @@ type Config struct {
 	// Disposable lets every change through. The guard still learns which texts a report must not show.
 	Disposable bool
 	Sandbox    Sandbox
+	Earlier    Usual // from the earlier runs
 }
 
 // Guard watches the changes to the user's stores. Its methods are safe for concurrent use.
@@ -89,8 +90,15 @@ func New(c Config) *Guard {
 	catalog := older.New(c.Ours, c.Message)
 	return &Guard{
 		Config: c, Older: catalog, databases: map[address]*older.Database{}, files: map[string]bool{}, examined: map[string]bool{},
-		uncommitted: map[address][]edit{}, habits: newHabits(), exports: newExports(catalog),
+		uncommitted: map[address][]edit{}, habits: newHabits(c.Earlier), exports: newExports(catalog),
 	}
+}
+
+// Usual returns what the next run should know.
+func (g *Guard) Usual() Usual {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.habits.clone()
 }
 
 // Check must see the changes of all phases, because it learns from those on the real clock. early names a change

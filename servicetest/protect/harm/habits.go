@@ -2,21 +2,35 @@ package harm
 
 import (
 	"crypto/sha256"
+	"maps"
 	"slices"
 
 	"github.com/mqlab/mqlab/servicetest/protect/older"
 )
 
-// habits holds what a program has done on the real clock.
-type habits struct {
+// Usual holds the edits that a program has made on the real clock. A later run may skip time before its first
+// message, so it needs those of the earlier runs.
+type Usual struct {
 	exact  map[[sha256.Size]byte]bool
 	shapes map[address]bool
+}
+
+func (u Usual) clone() Usual {
+	c := Usual{exact: map[[sha256.Size]byte]bool{}, shapes: map[address]bool{}}
+	maps.Copy(c.exact, u.exact)
+	maps.Copy(c.shapes, u.shapes)
+	return c
+}
+
+// habits holds what a program has done on the real clock.
+type habits struct {
+	Usual
 	rows   map[*older.Row]bool   // that its changes have named
 	tables map[*older.Table]bool // likewise
 }
 
-func newHabits() habits {
-	return habits{exact: map[[sha256.Size]byte]bool{}, shapes: map[address]bool{}, rows: map[*older.Row]bool{}, tables: map[*older.Table]bool{}}
+func newHabits(earlier Usual) habits {
+	return habits{Usual: earlier.clone(), rows: map[*older.Row]bool{}, tables: map[*older.Table]bool{}}
 }
 
 func digest(server string, e edit) [sha256.Size]byte {
