@@ -28,7 +28,7 @@ func TestArticles(t *testing.T) {
 			t.Errorf("a claim has neither a lab with its result nor a reason: %s", line)
 		}
 		for _, n := range names {
-			if found, err := filepath.Glob("*/" + n[1] + ".yaml"); err != nil || len(found) == 0 {
+			if found, err := filepath.Glob("../labs/*/" + n[1] + ".yaml"); err != nil || len(found) == 0 {
 				t.Errorf("there is no lab %s", n[1])
 			}
 		}

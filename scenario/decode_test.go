@@ -135,7 +135,7 @@ func TestErrorAtPlacesThatAreNotThere(t *testing.T) {
 }
 
 func FuzzDecode(f *testing.F) {
-	for _, pattern := range []string{"any/*.yaml", "../expected/any/*.yaml"} {
+	for _, pattern := range []string{"../labs/any/*.yaml", "../expected/any/*.yaml"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil {
 			f.Fatal(err)

@@ -60,7 +60,7 @@ func TestReadEnvelopeRefuses(t *testing.T) {
 }
 
 func FuzzReadEnvelope(f *testing.F) {
-	files, err := filepath.Glob("messages/*.json")
+	files, err := filepath.Glob("../labs/messages/*.json")
 	if err != nil || len(files) == 0 {
 		f.Fatalf("no fixtures: %v", err)
 	}

@@ -105,7 +105,7 @@ func fences() map[string][]string {
 		"github.com/alicebob/miniredis":       {"mqlab/labs/role", "mqlab/compose/database"},
 		"github.com/spf13/cobra":              {"mqlab/cmd/mqlab"},
 		"github.com/goccy/go-yaml":            {"mqlab/scenario", "mqlab/compose/container", "mqlab/cmd/mqlab/internal/corpus"},
-		"github.com/google/jsonschema-go":     {"mqlab/scenario", "mqlab/evidence", "mqlab/assert", "mqlab/report"},
+		"github.com/google/jsonschema-go":     {"mqlab/scenario", "mqlab/evidence", "mqlab/assert", "mqlab/labs/runner", "mqlab/report"},
 		"github.com/prometheus/client_golang": {"mqlab/brokers/pulsar"},
 		"google.golang.org/protobuf":          {"mqlab/brokers/wire/pulsar", "mqlab/sandbox/registry"},
 	}

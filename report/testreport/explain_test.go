@@ -90,7 +90,7 @@ func TestTheLineOfEachKindOfDefect(t *testing.T) {
 		trial := history.Trial{Kind: c.kind.ID, Where: "somewhere", Before: &h.Profile.One[c.before]}
 		trial.Fault.Messages = 6
 		h.Trials = []history.Trial{{}, trial}
-		failure := evidence.Finding{Outcome: c.outcome, Cause: c.cause, About: &evidence.About{Marker: "seen"}, Messages: []evidence.Handled{{ID: "m", Outcome: c.outcome}}}
+		failure := evidence.Finding{Outcome: c.outcome, Cause: c.cause, Probe: "SELECT id FROM paid", About: &evidence.About{Marker: "seen"}, Messages: []evidence.Handled{{ID: "m", Outcome: c.outcome}}}
 		s := tell(h, []evidence.Finding{{}, failure})[1]
 		got := fmt.Sprint(s.Place)
 		for _, step := range s.Steps {
@@ -119,7 +119,7 @@ func TestTheLineInALifeCycle(t *testing.T) {
 		trial := history.Trial{Kind: fault.FailWrite.ID, Where: "somewhere", Before: &h.Profile.One[3]}
 		trial.Fault.Messages, trial.Fault.Part = 6, 2
 		h.Trials = []history.Trial{{}, trial}
-		failure := evidence.Finding{Outcome: evidence.Lost, Cause: c.cause, Messages: []evidence.Handled{{ID: "m", Outcome: evidence.Lost}}}
+		failure := evidence.Finding{Outcome: evidence.Lost, Cause: c.cause, Probe: "SELECT id FROM paid", Messages: []evidence.Handled{{ID: "m", Outcome: evidence.Lost}}}
 		if got := fmt.Sprint(tell(h, []evidence.Finding{{}, failure})[1].Place); got != c.want {
 			t.Errorf("%s: %s, want %s", c.cause, got, c.want)
 		}
