@@ -11,14 +11,14 @@ import (
 // Usual holds the edits that a program has made on the real clock. A later run may skip time before its first
 // message, so it needs those of the earlier runs.
 type Usual struct {
-	exact  map[[sha256.Size]byte]bool
-	shapes map[address]bool
+	Exact  map[[sha256.Size]byte]bool
+	Shapes map[[2]string]bool // by server and shape
 }
 
 func (u Usual) clone() Usual {
-	c := Usual{exact: map[[sha256.Size]byte]bool{}, shapes: map[address]bool{}}
-	maps.Copy(c.exact, u.exact)
-	maps.Copy(c.shapes, u.shapes)
+	c := Usual{Exact: map[[sha256.Size]byte]bool{}, Shapes: map[[2]string]bool{}}
+	maps.Copy(c.Exact, u.Exact)
+	maps.Copy(c.Shapes, u.Shapes)
 	return c
 }
 
@@ -48,9 +48,9 @@ func (h habits) learn(c Change, e edit, keys []*older.Value, tables []*older.Tab
 	if e.shape == "" || ours {
 		return
 	}
-	h.exact[digest(c.Target, e)] = true
+	h.Exact[digest(c.Target, e)] = true
 	if c.Phase != Starting || e.adds {
-		h.shapes[address{c.Target, e.shape}] = true
+		h.Shapes[[2]string{c.Target, e.shape}] = true
 	}
 }
 

@@ -151,7 +151,7 @@ func (g *Guard) allows(c Change, e edit, db *older.Database) bool {
 		return true
 	}
 	f := facts{edit: e, ours: ours, inHand: c.InHand}
-	f.repeated, f.usual = g.habits.exact[digest(c.Target, e)], g.habits.shapes[address{c.Target, e.shape}]
+	f.repeated, f.usual = g.habits.Exact[digest(c.Target, e)], g.habits.Shapes[[2]string{c.Target, e.shape}]
 	if e.adds {
 		return g.withAddition(f, keys, db).harmless()
 	}
