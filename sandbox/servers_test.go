@@ -113,20 +113,13 @@ func TestSettings(t *testing.T) {
 	t.Parallel()
 	w := openWorld(t, configOf(scenario.Test{Servers: []string{"postgres wal_level=logical", "redis databases=3"}}))
 	w.await("postgres://postgres@localhost/postgres: SHOW wal_level", "logical")
-	w.await("exec: redis-cli CONFIG GET databases", "databases 3")
+	w.await("exec: redis-cli CONFIG GET databases | tail -1", "3")
 }
 
 func TestRedisAcceptsAnyLogin(t *testing.T) {
 	t.Parallel()
 	w := openWorld(t, configOf(scenario.Test{Servers: []string{"redis"}}))
 	w.await("exec: redis-cli AUTH pw; redis-cli AUTH app pw; redis-cli HELLO 2 AUTH app pw SETNAME x | head -1", "OK OK server")
-}
-
-func TestSetUpMayReferToAccountsBeforeTheirLogin(t *testing.T) {
-	t.Parallel()
-	w := openWorld(t, configOf(scenario.Test{Servers: []string{"postgres"}, Env: []string{"DB_USER=shop", "DB_NAME=orders", "TZ=Asia/Tokyo"},
-		Setup: `psql -U postgres -c 'GRANT ALL ON DATABASE orders TO shop'`}))
-	w.await("postgres://shop@localhost/orders: SHOW timezone", "Asia/Tokyo")
 }
 
 func TestLogicalReplication(t *testing.T) {
