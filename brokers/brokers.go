@@ -1,8 +1,8 @@
 // Package brokers defines the contract between mqlab and a message broker, so that the
 // roles, the runner and the inspector need no product-specific code.
 //
-// Each driver is a subpackage and is registered in cmd/mqlab. Package brokertest checks
-// every driver against the contract.
+// Each driver is a subpackage and is registered in cmd/mqlab/internal/products. Package brokertest
+// checks every driver against the contract.
 package brokers
 
 import (

@@ -14,7 +14,7 @@ import (
 	"github.com/mqlab/mqlab/sandbox/folder"
 )
 
-// This file shortens the hundreds of starts of a test in the sandbox. The first start fills the caches of the
+// This file shortens the hundreds of starts of a test. The first start fills the caches of the
 // JVM, Python and Node, and all later starts read them.
 
 // The entries of the folder.

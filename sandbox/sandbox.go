@@ -1,5 +1,5 @@
 // Package sandbox is a private copy of a program's world: its databases, its files and its mocks, on a clock of their
-// own and behind a closed fence. A test in the sandbox changes nothing outside it, except what --reach names.
+// own and behind a closed fence. A test changes nothing outside it, except what --reach names.
 //
 // A Sandbox shares no state with another, so several can run side by side, and each can start from any snapshot.
 //

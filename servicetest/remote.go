@@ -93,7 +93,7 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 			return nil, conn.Explain(fmt.Errorf("in the container: %s", r.Failure))
 		case r.Result != nil:
 			baseline.Quote(ctx, r.Result.History.Sites, baseline.Tree{Roots: t.Setup.Choice.Code, Origins: conn.Origins, Foreign: true, Hide: t.Hide})
-			return r.Result, interruption(ctx, r.Result.History)
+			return r.Result, interruption(ctx)
 		default:
 			err = send(t.answer(r))
 		}

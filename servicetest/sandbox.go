@@ -1,6 +1,7 @@
 package servicetest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -31,10 +32,8 @@ func (t *Test) withSandbox(ctx context.Context, c sandbox.Config, use func(*sand
 	result, err := use(box)
 	if ctx.Err() == nil && result != nil {
 		box.MentionUnused()
-	} else if ctx.Err() != nil && len(sc.Test.Reach) == 0 {
-		err = errors.New("interrupted") // no data stays
 	}
-	return result, err
+	return result, cmp.Or(interruption(ctx), err)
 }
 
 func (t *Test) setUp(ctx context.Context, box *sandbox.Sandbox) error {

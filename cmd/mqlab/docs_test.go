@@ -121,7 +121,7 @@ func TestDocsLinks(t *testing.T) {
 // A word in capitals, as in labs/BROKER, matches any name.
 func TestDocsPaths(t *testing.T) {
 	t.Parallel()
-	const named = "[\\s`\\[](?:\\./)?((?:assert|brokers|cmd|compose|docs|expected|gate|internal|labs|scripts|\\.ci|\\.github)/[\\w*./-]*)"
+	const named = "[\\s`\\[](?:\\./)?((?:assert|brokers|cmd|compose|docs|evidence|expected|gate|internal|labs|observe|report|sandbox|scenario|scripts|servicetest|\\.ci|\\.github)/[\\w*./-]*)"
 	placeholder := regexp.MustCompile(`\b(BROKER|DESIGN|LAB|NAME|PROTOCOL)\b`)
 	seen := 0
 	for name, text := range markdownFiles(t) {

@@ -1,5 +1,5 @@
-// Command mqlab crashes message consumers at an exact point, on real brokers, and checks for
-// lost and duplicated messages.
+// Command mqlab crashes message consumers at an exact point, on real or simulated brokers, and
+// checks for lost and duplicated messages.
 package main
 
 import (

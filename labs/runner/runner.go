@@ -1,6 +1,6 @@
 // Package runner runs a lab. The runner starts the roles, decides arrivals at the gate, queries
 // the broker's state and writes the evidence. The package is independent of any broker or
-// provider. Only cmd/mqlab imports it.
+// provider.
 package runner
 
 import (

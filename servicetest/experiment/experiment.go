@@ -1,4 +1,4 @@
-// Package experiment leads through a test in the sandbox. Each fault must leave what the same messages leave without it.
+// Package experiment leads through a test. Each fault must leave what the same messages leave without it.
 // This package decides which runs take place, and side by side in which worlds. Package run performs each of them, and
 // package judge compares their recordings.
 //
@@ -34,7 +34,7 @@ import (
 	"github.com/mqlab/mqlab/servicetest/verdict"
 )
 
-// Test is a test in the sandbox.
+// Test runs the survey and the experiments.
 type Test struct {
 	Sandbox  Sandbox // after the set-up
 	Scenario *scenario.Scenario

@@ -1,5 +1,5 @@
 // Package history describes everything that a `mqlab test` has observed, as values. The engine
-// writes a history, and the judge and the reports read nothing else.
+// writes a history, and the verdict, the blame and the reports read nothing else.
 package history
 
 import (

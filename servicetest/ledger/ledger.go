@@ -1,5 +1,5 @@
 // Package ledger records what the proxy and the tracer see of a program, and lets a fault strike
-// at its moment. The ledger has the engine's only lock.
+// at its moment. One lock orders all moments of a run.
 //
 // This package takes that lock, and holds the program where a fault demands it. Everything that happens
 // under the lock, and so never waits, is in internal/records and in the small packages beside it.

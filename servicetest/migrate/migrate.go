@@ -1,5 +1,5 @@
 // Package migrate reads what users have stored, and brings the files and the fault names of earlier releases into their
-// present form. No other package knows an earlier form.
+// present form.
 package migrate
 
 import (

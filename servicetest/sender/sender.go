@@ -1,4 +1,4 @@
-// Package sender sends a lab's messages by running the user's command.
+// Package sender sends the messages of a test or a lab by running the user's command.
 package sender
 
 import (

@@ -1,4 +1,4 @@
-// Package verdict is the judge of mqlab test. It takes an experiment with its differences, and returns a finding with
+// Package verdict names the outcomes of mqlab test. It takes an experiment with its differences, and returns a finding with
 // its cause. From all findings it derives the verdict: Of decides NOT SAFE, and OmissionsOf between SAFE and PASSED.
 // It reads only values of package history, so a saved test can be judged again.
 package verdict

@@ -1,5 +1,5 @@
 // Package clock keeps the program's time: whether it may skip, by how much, and when it returns to the real time.
-// Package loop decides when it skips.
+// When it skips is decided in package loop.
 //
 // # What keeps real time
 //

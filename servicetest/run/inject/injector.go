@@ -1,5 +1,6 @@
 // Package inject takes the program through a fault: it sends messages until the fault strikes, and then does for the
-// program what its platform would. The kinds of faults in package fault list those steps.
+// program what its platform would. The kinds of faults in package fault list those steps. The strike itself is
+// in ledger/internal/records/strike.go.
 //
 // # Blind spots
 //

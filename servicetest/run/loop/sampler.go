@@ -15,7 +15,7 @@ import (
 	"github.com/mqlab/mqlab/servicetest/timing"
 )
 
-// sampler looks at the running instances for package rest.
+// sampler looks at the running instances for a ledger.Meter.
 type sampler struct {
 	clock   *clock.Clock
 	ledger  *ledger.Ledger

@@ -79,7 +79,7 @@ func EnvironmentError(err error) error { return With(Environment, err) }
 func Usagef(format string, a ...any) error { return With(Usage, fmt.Errorf(format, a...)) }
 
 // Code returns the exit code for err. Unclassified errors count as usage errors, because they
-// come from cobra (flags and arguments) or from package labs (lab files).
+// come from cobra (flags and arguments) or from package scenario (lab files).
 func Code(err error) int {
 	var c codeError
 	switch {

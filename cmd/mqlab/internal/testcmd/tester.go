@@ -1,5 +1,5 @@
 // Package testcmd has the commands that test a foreign program: test, init, record, and the hidden command that runs
-// inside a container. It turns flags and mqlab.yaml into tests for package explore, and prints their results.
+// inside a container. It turns flags and mqlab.yaml into tests for package servicetest, and prints their results.
 package testcmd
 
 import (

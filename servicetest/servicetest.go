@@ -8,14 +8,10 @@
 package servicetest
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 
 	"github.com/mqlab/mqlab/servicetest/experiment"
-	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/run/instance"
 )
 
@@ -26,13 +22,9 @@ type Result = experiment.Result
 type Clues = instance.Clues
 
 // interruption returns the error of a test whose context has ended, or nil.
-func interruption(ctx context.Context, h *history.History) error {
-	switch {
-	case ctx.Err() == nil:
+func interruption(ctx context.Context) error {
+	if ctx.Err() == nil {
 		return nil
-	case len(h.Messages) == 0:
-		return errors.New("interrupted")
 	}
-	last := slices.MaxFunc(h.Messages, func(a, b history.Message) int { return cmp.Compare(a.Number, b.Number) })
-	return fmt.Errorf("interrupted; the program's data stays, for messages with numbers up to %s", last.Number)
+	return errors.New("interrupted")
 }
