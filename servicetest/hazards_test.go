@@ -334,12 +334,13 @@ func newShop(t *testing.T) string {
 func newHazardTest(t *testing.T, name string) *Test {
 	t.Helper()
 	p, shop := hazardPrograms[name], newShop(t)
-	mail := newShop(t)
-	test := newTest(t, name, "SHOP="+shop, "MAIL="+mail, "FREE="+freeAddress(t))
-	if strings.HasPrefix(name, "retries") || strings.HasPrefix(name, "mails") || name == "ignores-a-503" {
-		reach(test, shop, mail)
+	mail := freeAddress(t)
+	test := newTest(t, name, "SHOP="+shop, "MAIL=http://"+mail+"/orders", "FREE="+freeAddress(t))
+	if strings.HasPrefix(name, "mails") {
+		test.Lab.Scenario.Test.Mocks = []string{mail}
 	}
 	if strings.HasPrefix(name, "retries") || name == "ignores-a-503" {
+		reach(test, shop)
 		test.Lab.Scenario.Test.Probe = shop
 	}
 	test.Lab.Scenario.Test.Outage = shortOutage
@@ -388,7 +389,8 @@ func testHazard(t *testing.T, name string) {
 	}[name]...)
 	for _, f := range r.findings {
 		own := f.Hazard == string(p.hazard)
-		if own && f.Outcome == evidence.NotTried || !own && f.Fails() {
+		mayFail := own || p.hazard == fault.Effects && f.Hazard == string(fault.Crash) // the comparison sees a lost call
+		if own && f.Outcome == evidence.NotTried || !mayFail && f.Fails() {
 			t.Errorf("%s (%s): %s", f.Fault, f.Hazard, &f)
 		}
 	}
