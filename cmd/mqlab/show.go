@@ -37,11 +37,11 @@ func (a *app) showCommand() *cobra.Command {
 	c.Flags().Lookup("twin").NoOptDefVal = nearestTwin
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		screen, _ := a.Screen()
-		switch file := historyIn(args[0]); {
+		switch {
 		case html != "" && twin != "":
 			return exit.Usagef("--twin compares plans and cannot be combined with --html; use mqlab run LAB LAB --html FILE")
-		case len(args) == 1 && file != "" && !isLabFile(args[0]) && (!isTest(args[0]) || !migrate.NeedsItsReport(file)):
-			return a.showHistory(file, html)
+		case len(args) == 1 && showsAsHistory(args[0]):
+			return a.showHistory(historyIn(args[0]), html)
 		case len(args) == 1 && isTest(args[0]):
 			return a.showTest(args[0], html)
 		case html != "":
@@ -67,6 +67,15 @@ func (a *app) showCommand() *cobra.Command {
 		return nil
 	}
 	return c
+}
+
+// showsAsHistory reports whether a path leads to a history that can be judged again.
+func showsAsHistory(path string) bool {
+	file := historyIn(path)
+	if file == "" || isLabFile(path) {
+		return false
+	}
+	return !isTest(path) || !migrate.NeedsItsReport(file)
 }
 
 func (a *app) showLab(screen timeline.Screen, c *scenario.Catalogue, l *scenario.Lab, twin string) error {

@@ -42,10 +42,8 @@ func (p inPlace) charge(probe int) history.Counts {
 	for _, m := range p.Messages {
 		counts[m.Number] = last[m.Number]
 	}
-	for i, t := range p.old.Trials {
-		if i == 0 || i < p.index {
-			continue
-		}
+	for i := max(1, p.index); i < len(p.old.Trials); i++ {
+		t := &p.old.Trials[i]
 		before, after := p.old.countsAfter(t.Span.LooksBefore, probe), p.old.countsAfter(t.Span.LooksAfter, probe)
 		for _, m := range p.old.Messages {
 			was, is, end := before[m.Number], after[m.Number], last[m.Number]
@@ -124,28 +122,41 @@ func (p inPlace) weighDifferences(shown []history.Counts) {
 	for i, was := range p.old.messagesOf(p.index) {
 		m := &p.Messages[i]
 		isOnce := !slices.ContainsFunc(shown, func(c history.Counts) bool { return c[m.Number] != 1 })
+		isWatched := isOnce && looksBeside
 		for _, write := range was.Work.Missed {
-			if isOnce && looksBeside {
+			if isWatched {
 				m.Differences = append(m.Differences, history.Difference{Place: write, Text: fmt.Sprintf("%q was never done", write)})
 			}
 		}
-		mayBeIncomplete := m.Halfway || m.Place.Name != "" || m.Optional && !m.Begun
-		if mayBeIncomplete {
-			m.Differences = slices.DeleteFunc(m.Differences, func(d history.Difference) bool { return d.Event() == "" })
+		if mayBeIncomplete(m) {
+			p.keepOnlyEvents(m, false)
 		}
 		if byFootprint || counts && isOnce {
 			continue
 		}
-		m.Differences = slices.DeleteFunc(m.Differences, func(d history.Difference) bool {
-			if d.Event() == "" && isOnce && looksBeside {
-				addDiffering(p.history, d.Place, d.Text)
-			}
-			return d.Event() == ""
-		})
-		if m.Begun, m.Undone = false, shown[0][m.Number] == 0 && (m.Optional || m.Malformed); isOnce {
+		p.keepOnlyEvents(m, isWatched)
+		if m.Begun, m.Undone = false, isUndone(m, shown[0]); isOnce {
 			m.Work.Posts = nil
 		}
 	}
+}
+
+func mayBeIncomplete(m *history.Message) bool {
+	return m.Halfway || m.Place.Name != "" || m.Optional && !m.Begun
+}
+
+func isUndone(m *history.Message, shown history.Counts) bool {
+	return shown[m.Number] == 0 && (m.Optional || m.Malformed)
+}
+
+// keepOnlyEvents removes a message's differences in the stores. If rulesOutSafe is set, the history keeps a note of them.
+func (p inPlace) keepOnlyEvents(m *history.Message, rulesOutSafe bool) {
+	m.Differences = slices.DeleteFunc(m.Differences, func(d history.Difference) bool {
+		if d.Event() == "" && rulesOutSafe {
+			addDiffering(p.history, d.Place, d.Text)
+		}
+		return d.Event() == ""
+	})
 }
 
 // doubtLosses leaves a message open whose loss the test had not counted, or had not been sure of.

@@ -23,9 +23,8 @@ func (p *Profiler) LearnEvents(ctx context.Context) error {
 	return nil
 }
 
-// addEvents adds the events of the baseline run to the profile, and reports whether any is new.
-func (p *Profiler) addEvents() bool {
-	known := len(p.Profile.Events)
+// addEvents adds the events of the baseline run to the profile.
+func (p *Profiler) addEvents() {
 	p.Ledger.With(func(*ledger.Records) {
 		var messages []*history.Message
 		for _, m := range p.Trial.Messages {
@@ -33,7 +32,6 @@ func (p *Profiler) addEvents() bool {
 		}
 		p.Profile.Events = p.Profile.Events.With(messages)
 	})
-	return len(p.Profile.Events) > known
 }
 
 // learnUnmarked finds the events that mention no message. Unlike heartbeats, their number keeps

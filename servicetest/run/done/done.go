@@ -45,7 +45,7 @@ func (c *Tracker) Latest() footprint.Snapshot { return c.now }
 func (c *Tracker) Look(ctx context.Context, thorough bool) footprint.Snapshot {
 	defer func(began time.Time) { c.reading += timing.Since(c.Clock, began) }(c.Clock.Now())
 	earlier, before := c.at, c.now
-	now, unread := c.Reader.look(ctx, thorough)
+	now, unread := c.look(ctx, thorough)
 	if ctx.Err() != nil {
 		return c.now
 	}
