@@ -77,14 +77,6 @@ func probeForms() []probeForm {
 	}
 }
 
-// ProbeKinds lists the kinds of probes.
-func ProbeKinds() (kinds []ProbeKind) {
-	for _, form := range probeForms() {
-		kinds = append(kinds, form.kind)
-	}
-	return kinds
-}
-
 var (
 	// sqlStart tells a query for a SQLite database named file or dir from a path.
 	sqlStart = lazy.Regexp(

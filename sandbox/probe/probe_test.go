@@ -94,8 +94,11 @@ func read(t *testing.T, text string) ([]string, error) {
 }
 
 func TestEveryKindHasAReader(t *testing.T) {
-	for _, kind := range scenario.ProbeKinds() {
-		if kind != scenario.ProbeSent && kind != scenario.ProbeMock && kind != scenario.ProbeState && accessTo(kind).read == nil {
+	for _, kind := range []scenario.ProbeKind{
+		scenario.ProbeHTTP, scenario.ProbeCommand, scenario.ProbeFile, scenario.ProbeDir,
+		scenario.ProbePostgres, scenario.ProbeMySQL, scenario.ProbeRedis, scenario.ProbeMongo, scenario.ProbeSQLite,
+	} {
+		if accessTo(kind).read == nil {
 			t.Errorf("the kind %s has no reader", kind)
 		}
 	}
