@@ -40,12 +40,18 @@ func (s *Sandbox) Broker() (brokers.Control, wire.Protocol) {
 	return s.broker.control, s.broker.protocol
 }
 
+// StartBroker gives a broker to a sandbox that was opened without Config.Brokers.
+func (s *Sandbox) StartBroker(ctx context.Context, b *Brokers) error {
+	s.Brokers = b
+	return s.renewBroker(ctx, nil)
+}
+
 // renewBroker starts a broker with the topology that some connections have declared.
 func (s *Sandbox) renewBroker(ctx context.Context, connections [][]byte) error {
 	if s.Brokers == nil {
 		return nil
 	}
-	if err := s.releaseBroker(); err != nil {
+	if err := s.ReleaseBroker(); err != nil {
 		return err
 	}
 	control, protocol, err := s.Brokers.Start(s.ctx)
@@ -94,11 +100,13 @@ func (b *Brokers) redeclare(ctx context.Context, at brokers.Address, connections
 	return cmp.Or(err, round())
 }
 
-func (s *Sandbox) releaseBroker() error {
-	if s.broker.control == nil {
+// ReleaseBroker gives up the broker of Config.Brokers until the next restore.
+func (s *Sandbox) ReleaseBroker() error {
+	control := s.broker.control
+	if s.broker.control = nil; control == nil {
 		return nil
 	}
-	return s.broker.control.Release()
+	return control.Release()
 }
 
 // journal holds what the clients have sent to a broker.

@@ -81,7 +81,8 @@ type Sandbox struct {
 	env       []string
 	onLogin   atomic.Pointer[func(*url.URL)]
 	base      *Snapshot
-	immovable error // why an earlier clock could not be moved
+	mark      *Snapshot // see Mark
+	immovable error     // why an earlier clock could not be moved
 }
 
 // failure is a reason for which the sandbox cannot go on.
@@ -282,7 +283,10 @@ func (s *Sandbox) Close() (err error) {
 	if s.files != nil {
 		err = errors.Join(err, s.files.Close())
 	}
-	return errors.Join(err, s.releaseBroker())
+	if s.mark != nil {
+		err = errors.Join(err, s.mark.Close())
+	}
+	return errors.Join(err, s.ReleaseBroker())
 }
 
 // closeLaunchers closes the oldest proxies of the helper commands, which must have ended.

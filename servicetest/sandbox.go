@@ -18,12 +18,18 @@ func (t *Test) withSandbox(ctx context.Context, c sandbox.Config, use func(*sand
 	t.Progress = oneAtATime(t.Progress)
 	c.Test, c.Seed, c.Login, c.Patience = sc.Test, sc.Seed, t.Protocol.Login, run.Patience(&sc)
 	c.Note = func(line string) { t.Progress(progress.Progress{Phase: progress.Sandboxed, Name: line}) }
-	box, err := sandbox.Open(ctx, c)
-	if err != nil {
-		return nil, err
+	box, prepare := t.Searched.Take(), func(box *sandbox.Sandbox) error { return box.Reuse(ctx, c) }
+	if box == nil {
+		if box, err = sandbox.Open(ctx, c); err != nil {
+			return nil, err
+		}
+		prepare = func(box *sandbox.Sandbox) error { return box.SetUp(ctx) }
 	}
 	defer func() { err = errors.Join(err, box.Close()) }()
-	if err := t.setUp(ctx, box); err != nil {
+	if err := t.checkBroker(ctx, box); err != nil {
+		return nil, err
+	}
+	if err := prepare(box); err != nil {
 		return nil, err
 	}
 	if err := t.runProducer(ctx, box); err != nil {
@@ -36,7 +42,8 @@ func (t *Test) withSandbox(ctx context.Context, c sandbox.Config, use func(*sand
 	return result, cmp.Or(interruption(ctx), err)
 }
 
-func (t *Test) setUp(ctx context.Context, box *sandbox.Sandbox) error {
+// checkBroker tells the user about the broker. It connects a sandbox for a program that has none.
+func (t *Test) checkBroker(ctx context.Context, box *sandbox.Sandbox) error {
 	switch broker := t.Broker.Origin(); {
 	case broker.Product == brokers.NoProduct:
 	case broker.Adopted:
@@ -49,11 +56,9 @@ func (t *Test) setUp(ctx context.Context, box *sandbox.Sandbox) error {
 		box.Say(broker.Product, broker.String()+", started for this test")
 	}
 	if box.Brokers == nil {
-		if err := box.Connect(ctx, t.Protocol, t.Broker.Origin().Address.URL()); err != nil {
-			return err
-		}
+		return box.Connect(ctx, t.Protocol, t.Broker.Origin().Address.URL())
 	}
-	return box.SetUp(ctx)
+	return nil
 }
 
 // oneAtATime also drops the notes and the warnings that another world has already made.

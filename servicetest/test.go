@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/observe/wire"
 	"github.com/mqlab/mqlab/sandbox/store/connect"
 	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/servicetest/discover"
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/progress"
 	"github.com/mqlab/mqlab/servicetest/protect/harm"
@@ -33,7 +34,9 @@ type Test struct {
 	// NewProtocol returns another value like Protocol. With it, an emptied real broker may serve several runs.
 	NewProtocol func() wire.Protocol
 	// Enter starts the container of a service, and returns the connection to Serve in that container.
-	Enter    func(context.Context) (*Entered, error)
+	Enter func(context.Context) (*Entered, error)
+	// Searched holds the sandbox in which the queue was found, which then serves the test too. It may be nil.
+	Searched *discover.World
 	Progress func(progress.Progress)
 	Hide     func(string) string // replaces the secrets in a text; may be nil
 	Failed   []string            // the faults that have failed in the last test, which run first

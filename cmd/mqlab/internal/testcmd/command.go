@@ -62,6 +62,7 @@ func (a *Tester) test(ctx context.Context, f *testFlags, flags *pflag.FlagSet, r
 		return exit.Usagef("test requires --message, --send or --request; for a test of %s, write --name %s", ConfigFile, f.command[0])
 	}
 	defer a.stopSearched()
+	f.runsNext = true
 	if err := a.prepare(ctx, f, flags); err != nil {
 		return err
 	}

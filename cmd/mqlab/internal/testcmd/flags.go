@@ -46,11 +46,12 @@ type testFlags struct {
 	choices                     []compose.Choice
 	hazardFlags
 	requestFlags
-	verbose bool
-	noLines bool
-	split   report.Shard
-	began   time.Time         // the budget counts from here
-	bodies  map[string]string // the files of --message and --next, once they are read
+	verbose  bool
+	noLines  bool
+	split    report.Shard
+	began    time.Time         // the budget counts from here
+	runsNext bool              // the test follows the search for its queue
+	bodies   map[string]string // the files of --message and --next, once they are read
 
 	name string
 	file string // the configuration file, if any

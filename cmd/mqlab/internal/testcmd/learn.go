@@ -16,9 +16,11 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/compose"
+	"github.com/mqlab/mqlab/compose/container"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/observe/wire"
 	"github.com/mqlab/mqlab/report/secret"
+	"github.com/mqlab/mqlab/sandbox/project"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/servicetest/discover"
 	"github.com/mqlab/mqlab/servicetest/timing"
@@ -87,9 +89,9 @@ var lineBreaks = strings.NewReplacer("\n", `'$'\n''`, "\r", `'$'\r''`, "\t", `'$
 func (l *learner) sketch() *scenario.Lab {
 	f := l.test
 	test := &scenario.Test{Command: f.command, Env: f.env, Servers: f.servers, Setup: f.setup, Mocks: f.mocks, Create: f.create}
-	test.Copies, test.Reach = f.copies, f.reach
+	test.Copies, test.Reach, test.MoreProbes, test.Events, test.Invariants = f.copies, f.reach, f.probes, f.events, f.invariants
 	test.Compose, test.ComposeFile, test.Image = f.compose, f.composeFile, f.image
-	return &scenario.Lab{Scenario: scenario.Scenario{Test: test}}
+	return &scenario.Lab{Scenario: scenario.Scenario{Test: test, Seed: f.seed}}
 }
 
 // findSource starts the program until it has subscribed.
@@ -103,6 +105,9 @@ func (l *learner) findSource(ctx context.Context) error {
 		if s.Test.InContainer() {
 			r, err = l.searchInContainer(ctx, s)
 		} else {
+			if l.test.runsNext {
+				s.keep = func(w *discover.World) { l.found.world = w }
+			}
 			r = s.subscriptions(ctx)
 		}
 		if r.Failure != "" {
@@ -200,6 +205,7 @@ func flagsOf(d brokers.Driver, s wire.Subscription) []string {
 }
 
 // withSearch calls use with the search for the program, whose broker is of the kind that the test will get.
+// The caller must call stopSearched.
 func (l *learner) withSearch(ctx context.Context, use func(context.Context, search) error) error {
 	lab, err := l.sketch().Expanded(os.LookupEnv)
 	if err != nil {
@@ -209,12 +215,11 @@ func (l *learner) withSearch(ctx context.Context, use func(context.Context, sear
 	if err != nil {
 		return err
 	}
-	defer l.close(o)
-	ctx, done := l.withImages(ctx, o)
-	defer done()
+	l.found = &searched{opener: o, images: &container.Images{Provider: containers(o), Opener: o}}
+	ctx = project.With(ctx, l.found.images)
 	f := l.test
 	s := search{Test: lab.Scenario.Test, Login: cmp.Or(f.login, os.Getenv(products.EnvLogin)), Patience: cmp.Or(f.timeout, timing.DefaultPatience)}
-	s.Test.Disposable, s.Test.MoreProbes, s.state, s.note = f.disposable, f.probes, o.State, l.remark
+	s.Test.Disposable, s.Seed, s.state, s.note = f.disposable, lab.Scenario.Seed, o.State, l.remark
 	s.Message, _ = f.bodyOf(f.message) // checkEarly has read the file
 	for _, d := range products.Drivers() {
 		if s.Product == "" && (f.names(d) || f.recordedOn(d)) {
@@ -242,7 +247,7 @@ func (l *learner) searchInContainer(ctx context.Context, s search) (r searchResu
 	if err != nil {
 		return r, err
 	}
-	l.searched.Store(service)
+	l.found.service = service
 	l.settings = service.Settings()
 	host := &Host{note: s.note, open: func(product string) (brokers.Control, error) { return s.open(ctx, product) }}
 	v, err := service.visit(ctx, greeting{Build: l.Build, Searches: true}, host)

@@ -145,6 +145,7 @@ func (a *Tester) record(ctx context.Context, f *recordFlags) (err error) {
 			}
 			return err
 		}
+		defer a.stopSearched()
 		err = l.withSearch(ctx, func(ctx context.Context, s search) error { return s.run(ctx, take) })
 	} else {
 		r.full = stop

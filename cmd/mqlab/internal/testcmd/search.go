@@ -1,10 +1,10 @@
 package testcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -19,14 +19,16 @@ import (
 
 // search starts a program in a sandbox, before its test is complete. For a container, the host sends the exported fields.
 type search struct {
-	Test           *scenario.Test
-	Product        string // empty if the program chooses it
-	Login, Message string
-	Patience       time.Duration
+	Test                 *scenario.Test
+	Product              string // empty if the program chooses it
+	Login, Message, Seed string
+	Patience             time.Duration
 
 	state string
 	open  func(ctx context.Context, product string) (brokers.Control, error)
 	note  func(Remark)
+	// keep takes the sandbox of a search that has succeeded. It may be nil.
+	keep func(*discover.World)
 }
 
 // searchResult is discover.Found in a form for JSON.
@@ -69,8 +71,14 @@ type surveyRun func(context.Context, discover.Program, brokers.Driver, brokers.A
 // run calls use with the program and a private broker.
 func (s search) run(ctx context.Context, use surveyRun) (err error) {
 	p := discover.Program{Test: s.Test, Patience: s.Patience, State: s.state, Message: s.Message, Console: s}
-	world := &discover.World{Login: s.Login, Note: func(line string) { s.note(Remark{line, true}) }}
-	defer func() { err = errors.Join(err, world.Stop()) }()
+	world := &discover.World{Login: s.Login, Seed: s.Seed, Note: func(line string) { s.note(Remark{line, true}) }, Reusable: s.keep != nil}
+	defer func() {
+		if err == nil && world.Reusable {
+			s.keep(world)
+			return
+		}
+		err = errors.Join(err, world.Stop())
+	}()
 	if err := world.Start(ctx, &p); err != nil {
 		return err
 	}
@@ -78,23 +86,16 @@ func (s search) run(ctx context.Context, use surveyRun) (err error) {
 	if err != nil {
 		return err
 	}
-	broker, err := s.open(ctx, d.Name())
-	if err != nil {
-		return err
+	start := func(ctx context.Context) (brokers.Control, wire.Protocol, error) {
+		protocol := *products.ProtocolOf(d.Name())
+		protocol.Login = cmp.Or(s.Login, protocol.Login)
+		control, err := s.open(ctx, d.Name())
+		return control, protocol, err
 	}
-	defer func() { err = errors.Join(err, broker.Release()) }()
-	protocol := *products.ProtocolOf(d.Name())
-	if s.Login != "" {
-		protocol.Login = s.Login
-	}
-	if err := world.SetUp(ctx, protocol, broker.Origin().Address.URL()); err != nil {
-		return err
-	}
-	return use(ctx, p, d, broker.Origin().Address, protocol)
+	return world.WithBroker(ctx, d, start, func(at brokers.Address, protocol wire.Protocol) error { return use(ctx, p, d, at, protocol) })
 }
 
 // driver returns the chosen product, or else the product that the set-up or the program looks for.
-// It clears a set-up that has finished without a broker.
 func (s search) driver(ctx context.Context, p *discover.Program, world *discover.World) (brokers.Driver, error) {
 	if s.Product != "" {
 		return products.Registry().Driver(s.Product)
@@ -103,15 +104,19 @@ func (s search) driver(ctx context.Context, p *discover.Program, world *discover
 		return products.Drivers()[0], nil // the address has the scheme of a product, so the program cannot choose
 	}
 	none := *products.ProtocolOf(brokers.NoProduct)
-	err := world.SetUp(ctx, none, &url.URL{})
-	if proxy := p.Fence.Broker; proxy != nil && proxy.Sought() != 0 {
+	if err := world.Connect(ctx, none); err != nil {
+		return nil, err
+	}
+	proxy := p.Fence.Broker
+	err := world.SetUp(ctx)
+	if proxy.Sought() != 0 {
 		// The set-up runs again, and a migration may need empty servers.
+		p.Test = s.Test
 		return products.At(proxy.Sought()), errors.Join(world.Stop(), world.Start(ctx, p))
 	}
 	if err != nil {
 		return nil, err
 	}
-	p.Setup = ""
 	port, err := p.Product(ctx, none)
 	return products.At(port), err
 }

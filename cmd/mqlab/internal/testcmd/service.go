@@ -70,15 +70,23 @@ func (s *service) stop() error {
 
 // withImages lets the sandboxes of a plain command use the compose file in the working folder. The caller must call done.
 func (a *Tester) withImages(ctx context.Context, o *compose.Opener) (_ context.Context, done func()) {
+	if a.found != nil {
+		return project.With(ctx, a.found.images), func() {}
+	}
 	images := &container.Images{Provider: containers(o), Opener: o}
 	return project.With(ctx, images), func() { a.Mention(images.Close()) }
 }
 
 // takeService returns the service that the search has started, or a new one.
 func (a *Tester) takeService(ctx context.Context, l *scenario.Lab) (*service, error) {
-	if s := a.searched.Swap(nil); s != nil && s.Suits(l.Product) {
+	var s *service
+	if a.found != nil {
+		s, a.found.service = a.found.service, nil
+	}
+	if s != nil && s.Suits(l.Product) {
 		return s, nil
-	} else if err := s.stop(); err != nil {
+	}
+	if err := s.stop(); err != nil {
 		return nil, err
 	}
 	return a.startService(ctx, l.Scenario.Test, l.Product)

@@ -4,7 +4,6 @@ package testcmd
 
 import (
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -27,8 +26,8 @@ type Tester struct {
 	// WritePage writes the file of --report.
 	WritePage func(t *testreport.Test, file string) error
 
-	surveyed sync.Map                // the lines about the sandbox that the search for the queue has printed
-	searched atomic.Pointer[service] // that search has started it, and no test has taken it
+	surveyed sync.Map  // the lines about the sandbox that the search for the queue has printed
+	found    *searched // nil without such a search
 }
 
 // Commands returns the commands of this package.
@@ -41,6 +40,3 @@ func (a *Tester) Commands() []*cobra.Command {
 }
 
 func (a *Tester) close(o *compose.Opener) { a.Mention(o.Close()) }
-
-// stopSearched removes the service of a search that no test has followed.
-func (a *Tester) stopSearched() { a.Mention(a.searched.Swap(nil).stop()) }
