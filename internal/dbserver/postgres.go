@@ -37,7 +37,7 @@ func Postgres(program, dir string, options ...string) []string {
 	return append([]string{program, "-D", dir, "-F", "--dynamic_shared_memory_type=mmap", "--wal_sender_timeout=0"}, options...)
 }
 
-// Unprivileged gives a folder to the user that runs PostgreSQL in place of root. It returns nil for any other user.
+// Unprivileged gives a folder to the user that runs PostgreSQL instead of root. It returns nil for any other user.
 func Unprivileged(dir string) (*syscall.Credential, error) {
 	if os.Geteuid() != 0 {
 		return nil, nil

@@ -23,7 +23,7 @@ type Rules struct {
 
 	// MayAsk reports whether a question about a host may go to DNS. Any other host gets an invented address.
 	MayAsk func(host string) bool
-	// MovedPort returns the port that another program has got in place of a port of this machine.
+	// MovedPort returns the port that another program has got instead of a port of this machine.
 	MovedPort func(usual uint16) (port uint16, moved bool)
 	// Connecting is called with the user of a process that makes a connection.
 	Connecting func(uid int)

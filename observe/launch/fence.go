@@ -155,7 +155,7 @@ func (f *Fence) Sealed() bool {
 	return f.Closed && !slices.ContainsFunc(allowed, func(address string) bool { return !f.Serves(address) })
 }
 
-// Way returns the TCP address to dial in place of HOST:PORT or of a socket's path, or "" if the address stays.
+// Way returns the TCP address to dial instead of HOST:PORT or of a socket's path, or "" if the address stays.
 func (f *Fence) Way(address string) string {
 	if to, led := f.lead(address); led {
 		return to.String()

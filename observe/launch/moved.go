@@ -8,7 +8,7 @@ import (
 	"github.com/mqlab/mqlab/observe/tracer"
 )
 
-// movedPorts knows the ports that programs have got in place of those that they have asked for.
+// movedPorts knows the ports that programs have got instead of those that they have asked for.
 type movedPorts struct {
 	mu      sync.Mutex
 	holders map[uint16][]portHolder // by the usual port, the oldest first

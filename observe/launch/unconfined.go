@@ -85,7 +85,7 @@ func (p unconfined) answers(to tracer.Destination) bool {
 		return false
 	}
 	if f != nil && f.owns(to) {
-		return true // the program might accept our connection in place of its own
+		return true // the program might accept our connection instead of its own
 	}
 	conn, err := (&net.Dialer{Timeout: knockTimeout}).DialContext(context.Background(), "tcp", to.Addr.String())
 	if err == nil {

@@ -13,7 +13,7 @@ var (
 	mysqlLiteral    = lazy.Regexp(`(?s)'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|--\s[^\n]*|/\*.*?\*/`)
 )
 
-// Code returns an SQL statement with spaces in place of its strings and comments, so that positions stay.
+// Code returns an SQL statement with spaces instead of its strings and comments, so that positions stay.
 func (o Operation) Code() string {
 	literal := postgresLiteral
 	if o.Protocol == MySQL {

@@ -21,7 +21,7 @@ const nowhere = "@never"
 
 // Relay serves the connections of one program. Each connection has an address of its own.
 type Relay struct {
-	// Way returns the TCP address to dial in place of a server, or "". A Unix socket that has such a
+	// Way returns the TCP address to dial instead of a server, or "". A Unix socket that has such a
 	// way is relayed even if it is not listed. Set Way before Open; it may be nil.
 	Way func(server string) string
 	// Tamper may overwrite each piece of the program's data, and returns true if the answer is to be

@@ -89,7 +89,7 @@ type Destination struct {
 	Addr   netip.AddrPort
 	Name   string // the host name, if no DNS server knows it
 	Host   string // the name for which DNS has given the address, or Name
-	Path   string // for Options.RouteSocket: the absolute path, in place of all other fields
+	Path   string // for Options.RouteSocket: the absolute path, instead of all other fields
 	Routed bool   // the connection was led elsewhere
 }
 

@@ -1,4 +1,4 @@
-// Package database runs a private PostgreSQL, MySQL, MongoDB or Redis in place of a program's own.
+// Package database runs a private PostgreSQL, MySQL, MongoDB or Redis instead of a program's own.
 //
 // A server listens only on a Unix socket in a private folder. Clients reach it through Server.Serve, which ends their
 // TLS and accepts their login. It creates or copies each database when a client first names it.

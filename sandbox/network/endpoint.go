@@ -16,7 +16,7 @@ import (
 	"github.com/mqlab/mqlab/scenario"
 )
 
-// endpoint listens in place of a server.
+// endpoint listens instead of a server.
 type endpoint struct {
 	network           *Network
 	address, original string // see identity

@@ -157,7 +157,7 @@ func (n *Network) endpointFor(address string, port uint16) (*endpoint, error) {
 	if e == nil {
 		e = &endpoint{network: n, address: name, original: original, port: port}
 		if err := e.listen(); err != nil {
-			return nil, fmt.Errorf("open a port in place of %s: %w", address, err)
+			return nil, fmt.Errorf("open a port instead of %s: %w", address, err)
 		}
 		e.expect(address)
 	}

@@ -30,7 +30,7 @@ func (r *Registry) original(ctx context.Context, base, authorization string) (sc
 	case r.Copy != "":
 		schemas, err = read(ctx, direct, strings.TrimSuffix(r.Copy, "/"), "")
 	case r.Local == "":
-		r.Note("empty, in place of " + r.Address)
+		r.Note("empty, instead of " + r.Address)
 		return nil, nil
 	default:
 		schemas, err = read(ctx, direct, "http://"+r.Local+base, authorization)

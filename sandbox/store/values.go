@@ -83,7 +83,7 @@ func (r Row) set(column string, value any) {
 
 var longWord = lazy.Regexp(`[A-Za-z0-9]{16,}`)
 
-// general returns the name of a key or a file with # in place of its IDs.
+// general returns the name of a key or a file with # instead of its IDs.
 func general(name string) string {
 	return moment.General(longWord().ReplaceAllStringFunc(name, func(word string) string {
 		// A random ID has digits before its end, or more capitals than a name in camel case.

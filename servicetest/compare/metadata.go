@@ -170,7 +170,7 @@ func (c *comparison) describeAttribute(g sameBody, missing, extra []string) Diff
 	return d
 }
 
-// showAttribute prints a digest in place of binary data, in which a secret would not be recognized.
+// showAttribute prints a digest instead of binary data, in which a secret would not be recognized.
 func (c *comparison) showAttribute(name, value string) string {
 	if isBinary([]byte(value)) {
 		return fmt.Sprintf("binary (digest %.8s)", digestOf([]byte(value)))

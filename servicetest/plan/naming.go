@@ -126,7 +126,7 @@ func Both(prefix string, steps moment.Line, i int) []string {
 	return []string{prefix + Label(steps, i), prefix + patternLabel(steps, i)}
 }
 
-// Equivalents returns the names of the faults that earlier releases have planned in place of a fault at step i:
+// Equivalents returns the names of the faults that earlier releases have planned instead of a fault at step i:
 // those in the same unit, and those between that unit and the previous one.
 func Equivalents(in scenario.Injection, steps moment.Line, i int) (names []string) {
 	first, last := lastIndex(steps[:i], moment.Moment.TakesEffect)+1, len(steps)-1

@@ -130,7 +130,7 @@ func (t *tap) forward(ctx context.Context, r kmsg.Request, raw []byte, to io.Wri
 	return err
 }
 
-// refuse sends the broker another request in place of r, so that the responses keep their order.
+// refuse sends the broker another request instead of r, so that the responses keep their order.
 func (t *tap) refuse(r kmsg.Request, raw []byte, to io.Writer) (err error) {
 	if t.await(question{Request: r, refusal: response(raw, refusal(r))}, raw) {
 		_, err = to.Write(kmsg.NewRequestFormatter().AppendRequest(nil, t.inPlaceOf(r), correlation(raw)))

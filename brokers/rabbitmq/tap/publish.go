@@ -97,7 +97,7 @@ func (t *tap) commit(c *channel, to io.Writer) action {
 	}
 }
 
-// refuse sends the broker a message without a destination in place of the program's message.
+// refuse sends the broker a message without a destination instead of the program's message.
 // With confirms, that message keeps the broker's numbers in step, and the tap turns its confirm
 // into a basic.nack. Otherwise the broker closes the channel, because the exchange does not exist.
 func (t *tap) refuse(c *channel, to io.Writer) error {

@@ -66,7 +66,7 @@ func (p *program) sentBy(f *remoting.Frame) (r request) {
 	return r
 }
 
-// standIn sends the broker a harmless request in place of a refused request. stored replaces the response.
+// standIn sends the broker a harmless request instead of a refused request. stored replaces the response.
 func (t *tap) standIn(f *remoting.Frame, to io.Writer) error {
 	harmless := *f
 	harmless.Code, harmless.Body = remoting.MinOffset, nil

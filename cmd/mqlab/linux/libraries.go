@@ -15,7 +15,7 @@ import (
 )
 
 // withLibraries lets a dynamically linked mqlab run in any image. `go install` makes one wherever there is a C compiler.
-// The executable gets paths in project.Folder in place of its loader's path and its libraries' names. Those paths must
+// The executable gets paths in project.Folder instead of its loader's path and its libraries' names. Those paths must
 // fit into the old places, so each file is named by a digit. mapped has the files that the loader has found here.
 func withLibraries(self string, mapped []string) (map[string][]byte, error) {
 	executable, err := os.ReadFile(self)

@@ -74,7 +74,7 @@ func (a *Tester) adviseOnRoutes(t *testreport.Test, clues servicetest.Clues) {
 
 func (a *Tester) adviseOnPatterns(routes []message.Route) {
 	if slices.ContainsFunc(routes, func(r message.Route) bool { return strings.ContainsAny(r.RoutingKey, "*#") }) {
-		a.Note("  if the handler reads the routing key, pass a real one in place of the pattern")
+		a.Note("  if the handler reads the routing key, pass a real one instead of the pattern")
 	}
 }
 

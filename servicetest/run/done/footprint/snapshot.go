@@ -145,7 +145,7 @@ func (s Snapshot) Partial() bool {
 // trace is what a message has in a table.
 type trace struct {
 	rows   int
-	values map[string]string // by column, with {n} in place of the number; several rows give a sorted list
+	values map[string]string // by column, with {n} instead of the number; several rows give a sorted list
 }
 
 func (t table) traceOf(number string) trace {
