@@ -38,8 +38,8 @@ stop_engine() {
   awk -v dir="$engine_dir/" 'index($2, dir) == 1 {print $2}' /proc/mounts | xargs -r umount
 }
 
-# export_images builds the local images and makes mqlab use them.
+# export_images [IMAGE...] builds the local images and makes mqlab use them.
 export_images() {
   local exports
-  exports=$(scripts/images.sh) && eval "$(grep '^export MQLAB_IMAGE_' <<<"$exports")"
+  exports=$(scripts/images.sh "$@") && eval "$(grep '^export MQLAB_IMAGE_' <<<"$exports")"
 }

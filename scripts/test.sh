@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the linters, the Go tests, a few cases of the corpus, all labs on native brokers, some pages in a browser,
-# and two labs per broker in containers.
+# and two labs and a few services in containers.
 # Run scripts/install-brokers.sh first. MQLAB_TEST=full adds the race detector
 # and the steps marked "full". MQLAB_TEST_ROUNDS=N repeats each lab. Without a container
 # engine, the container steps are skipped, or fail if MQLAB_REQUIRE_DOCKER=1.
@@ -32,10 +32,13 @@ cli_test() { go_test -exec 'env GOMAXPROCS=1' -parallel 4 "$@"; }
 labs() { GOMAXPROCS=${threads-1} logged labs "$mqlab" run "$@" --repeat "${MQLAB_TEST_ROUNDS:-1}" --parallel 4 --runs "$work/runs"; }
 corpus() { logged corpus "$work/corpus" -mqlab "$mqlab" "$@"; }
 few_cases() {
-  local code=0
-  corpus stock-right check-then-insert finally-ack-upsert put-and-named-key streams-timed-ack \
-    timer-books-again timer-counts-ticks recovery-marks-first two-sweepers-take-one-row zombie-after-cut || code=1
-  BROKER=native corpus readme-example kafka-commit-covers-the-batch -- --fail-fast && return $code
+  local code=0 cases=(put-and-named-key timer-books-again) native=(kafka-commit-covers-the-batch)
+  if [ -n "$full" ]; then
+    cases+=(stock-right check-then-insert finally-ack-upsert streams-timed-ack timer-counts-ticks recovery-marks-first
+      two-sweepers-take-one-row zombie-after-cut) native+=(readme-example)
+  fi
+  corpus "${cases[@]}" || code=1
+  BROKER=native corpus "${native[@]}" -- --fail-fast && return $code
 }
 loopback_only() { local status && status=$("$mqlab" broker status) && echo "$status" && [[ $status != *"all interfaces"* ]]; }
 address() { sed -n 's/\\u0026/\&/g; s/.*"address":"\([^"]*\)".*/\1/p' "$MQLAB_STATE/kept/$1.json"; }
@@ -93,11 +96,12 @@ if [ -n "$full" ]; then pages=("$work"/runs/rabbitmq/*/latest); fi
 beside "pages in a browser" scripts/pages.sh check "${pages[@]}"
 
 if start_engine "$work"; then
-  step "images" export_images
-  if [ -n "$full" ]; then patterns=('*/*'); else patterns=('*/basic' '*/consumer-crash'); fi
+  images=(rabbitmq ryuk mqlab python postgres) patterns=(rabbitmq/basic rabbitmq/consumer-crash)
+  tests='^TestRealEngineService(IsComparedWithAReference|InVirtualMachine|KeepsToItself|LeavesTheUsersFoldersAlone)$'
+  if [ -n "$full" ]; then images=() patterns=('*/*') tests=^TestRealEngine; fi
+  step "images" export_images "${images[@]}"
   step "labs: containers" labs "${patterns[@]}" --broker container
-  if [ -n "$full" ]; then tests=^TestRealEngine; else tests=^TestRealEngineService; fi
-  MQLAB_TEST_CONTAINERS=1 step "go test: containers" cli_test -run $tests ./compose/container
+  MQLAB_TEST_CONTAINERS=1 step "go test: containers" cli_test -run "$tests" ./compose/container
 else
   step "containers: skipped, no engine" test "${MQLAB_REQUIRE_DOCKER:-}" != 1
 fi

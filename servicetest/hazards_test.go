@@ -23,6 +23,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/history"
@@ -420,7 +421,7 @@ func TestLateAckIsNotBlamedOnAMalformedMessage(t *testing.T) {
 }
 
 func TestIgnoredDestinationIsNoEvent(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newHazardTest(t, "ignores-a-nack")
 	test.Lab.Scenario.Test.IgnoreEvents = []string{"ev*"}

@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/observe/wire"
 	"github.com/mqlab/mqlab/scenario/fault"
@@ -121,7 +122,7 @@ func endsTwice(l moment.Line) bool {
 }
 
 func TestShortWaitIsInconclusive(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	for _, name := range []string{"worker-without-lease", "worker-appends"} {
 		for _, realTime := range []bool{false, true} {
@@ -140,7 +141,7 @@ func TestShortWaitIsInconclusive(t *testing.T) {
 }
 
 func TestOnlyNamedServersAreReached(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	for _, named := range []bool{false, true} {
 		other, connections := usersServer(t)
@@ -170,7 +171,7 @@ func TestServerThatGoesAwayEndsTheTest(t *testing.T) {
 
 // The attempts at the malformed job take longer together than a single wait.
 func TestMalformedJobCirclesInRealTime(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newWorkerTest(t, "worker-circles", "LEASE=1s")
 	test.Lab.Scenario.Test.Wait, test.Lab.Scenario.Test.RealTime = source.Duration(6*time.Second), true

@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/scenario/source"
@@ -134,7 +135,7 @@ func TestFailuresThatLast(t *testing.T) {
 }
 
 func TestLossAfterTheFirstMinuteIsACondition(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newMockTest(t, "outlasts-a-minute", "https://pay.example.test")
 	test.Setup.Choice = history.Choice{Only: []string{"is away"}, Assume: []history.Assumption{history.ShortOutage}}
@@ -177,7 +178,7 @@ func lastInBatch() {
 }
 
 func TestBadMessageBlocksTheNextBatch(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	for _, only := range []string{"always fails", "truncated"} {
 		t.Run(only, func(t *testing.T) {
@@ -197,7 +198,7 @@ func TestBadMessageBlocksTheNextBatch(t *testing.T) {
 }
 
 func TestOutageInRealTimeEndsAtItsLimit(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newMockTest(t, "gives-up-in-an-outage", "https://pay.example.test")
 	sc := &test.Lab.Scenario

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/run"
 )
@@ -21,7 +22,7 @@ func newMockTest(t *testing.T, program, address string) *Test {
 }
 
 func TestMock(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	for _, address := range []string{"https://pay.example.test", "http://localhost:9"} {
 		for program, verdict := range map[string]assert.Outcome{

@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/internal/process"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/scenario/source"
@@ -38,7 +39,7 @@ func TestPrograms(t *testing.T) {
 }
 
 func TestRightProgramsSurviveEveryHazard(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	for _, name := range []string{"idempotent", "fifty-threads", "kafka/idempotent", "pulsar/idempotent", "rocketmq/idempotent"} {
 		t.Run(name, func(t *testing.T) {
@@ -71,7 +72,7 @@ func TestUnderLoad(t *testing.T) {
 }
 
 func TestSeveralProcesses(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	for name, script := range map[string]string{"prefork": `"$0" & "$0" & setsid "$0" & wait`, "supervisor": `while :; do "$0"; done`} {
 		for _, program := range []string{"idempotent", "gap-among-varying-writes"} {
@@ -97,7 +98,7 @@ func TestStopGroupMakesTheWarningCount(t *testing.T) {
 }
 
 func TestProbeSentMakesARepeatedEventCount(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newTest(t, "outbox")
 	test.Lab.Scenario.Test.Probe, test.Setup.Choice.FailFast = "sent", true
@@ -105,7 +106,7 @@ func TestProbeSentMakesARepeatedEventCount(t *testing.T) {
 }
 
 func TestHeartbeatInStepWithASlowSenderIsNoEvent(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newTest(t, "heartbeat-in-step")
 	test.Lab.Scenario.Seed = fmt.Sprintf("exec: sleep 2; echo >>'%s/seeds'", test.State)
@@ -116,7 +117,7 @@ func TestHeartbeatInStepWithASlowSenderIsNoEvent(t *testing.T) {
 }
 
 func TestExpiredMessagesAreLost(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newTest(t, "idempotent")
 	test.Lab.Scenario.Headers, test.Lab.Scenario.Settle = []string{"expiration=1"}, source.Duration(time.Second)
@@ -199,7 +200,7 @@ func TestStartUpWritesStayOutOfTheLog(t *testing.T) {
 }
 
 func TestRareFaults(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newTest(t, "appends")
 	test.Setup.Choice = history.Choice{All: true}

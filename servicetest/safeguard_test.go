@@ -12,6 +12,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/compose/database/databasetest"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/sandbox/probe"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/scenario/source"
@@ -85,7 +86,7 @@ func TestSkippedTimeDestroysNoReachedData(t *testing.T) {
 }
 
 func TestHiddenLeaseOnAServersClockIsNoLoss(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newWorkerTest(t, "worker-leases-in-a-function")
 	at := databasetest.Open(t, "postgres").Address
@@ -104,7 +105,7 @@ func TestHiddenLeaseOnAServersClockIsNoLoss(t *testing.T) {
 
 // On a busy machine, a server may take many times as long as it took for the first job.
 func TestTimeStandsStillWhileAJobWaitsForItsServer(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newWorkerTest(t, "worker-meets-a-slow-server")
 	at, settings := databasetest.Open(t, "postgres").Address, test.Lab.Scenario.Test

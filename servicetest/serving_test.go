@@ -12,6 +12,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/internal/process"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/observe/wire"
 	"github.com/mqlab/mqlab/scenario"
@@ -108,7 +109,7 @@ func TestCommandThatHidesAFailureIsRefused(t *testing.T) {
 }
 
 func TestServiceThatPublishesNothingIsNotSafe(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newServiceTest(t, "publishes-nothing")
 	test.Lab.Scenario.Settle = source.Duration(time.Second / 4)

@@ -92,19 +92,11 @@ func reach(test *Test, addresses ...string) {
 var folders atomic.Int32
 
 // full is set if every program gets the whole horizon, and every defective one the faults after its first failure.
-var full = os.Getenv("MQLAB_TEST") == "full"
+var full = short.IsFull()
 
 // probeLedger makes a probe list the work of the usual programs.
 func probeLedger(test *Test) {
 	test.Lab.Scenario.Test.Probe = fmt.Sprintf("exec: cd '%s' && ls done && cat ledger", test.State)
-}
-
-// onlyInFull leaves out a test that costs more than a pull request can afford.
-func onlyInFull(t *testing.T) {
-	t.Helper()
-	if !full {
-		t.Skip("runs with MQLAB_TEST=full")
-	}
 }
 
 // hasSlowTimer reports whether a program needs more than a short horizon.

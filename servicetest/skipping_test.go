@@ -12,6 +12,7 @@ import (
 
 	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/compose/database/databasetest"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/sandbox/probe"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/scenario/fault"
@@ -78,7 +79,7 @@ func TestClockSkipsToASlowSweeper(t *testing.T) {
 }
 
 func TestSweeperOnAServersClock(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	const finishes = "INSERT INTO done SELECT id"
 	for name, c := range map[string]struct {
@@ -108,7 +109,7 @@ func TestSweeperOnAServersClock(t *testing.T) {
 }
 
 func TestSlowHandlerOnABrokerNamesTheLease(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newHazardTest(t, "checks-then-appends")
 	test.Setup.Choice.Skip, test.Setup.Choice.Strict, test.Setup.Choice.Only = nil, nil, []string{"slow before"}

@@ -16,6 +16,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/scenario/source"
 	"github.com/mqlab/mqlab/servicetest/history"
@@ -105,7 +106,7 @@ func relayTest(t *testing.T, name string, env ...string) *Test {
 }
 
 func TestNudgesDoNotHideATimerOnTheWallClock(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	if h := expect(t, relayTest(t, "ends-by-the-wall-clock"), safe).History; h.Struck() == nil {
 		t.Error("the wait has ended before the last step")
@@ -113,7 +114,7 @@ func TestNudgesDoNotHideATimerOnTheWallClock(t *testing.T) {
 }
 
 func TestNudgedInstanceGetsItsRealTimeBeforeItEnds(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := relayTest(t, "retries-twice")
 	test.Lab.Scenario.Test.Faults[0].Halt = scenario.Strike{Moment: scenario.Moment{Before: "write *ledger*"}, How: "fail-write"}
@@ -121,7 +122,7 @@ func TestNudgedInstanceGetsItsRealTimeBeforeItEnds(t *testing.T) {
 }
 
 func TestNudgesFireNoTimeoutOfARequest(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		time.Sleep(untilHead)
@@ -135,7 +136,7 @@ func TestNudgesFireNoTimeoutOfARequest(t *testing.T) {
 }
 
 func TestLongWaitsAreSkipped(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	for name, only := range map[string]string{"outbox": "outage and crash", "retries-after-a-minute": "error at write"} {
 		t.Run(name, func(t *testing.T) {

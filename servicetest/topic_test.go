@@ -21,6 +21,7 @@ import (
 	fakepulsar "github.com/mqlab/mqlab/brokers/standin/pulsar"
 	fakerocket "github.com/mqlab/mqlab/brokers/standin/remoting"
 	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/scenario/source"
 )
@@ -65,7 +66,7 @@ func TestTopicPrograms(t *testing.T) {
 }
 
 func TestRareFaultsOnTopics(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	for _, c := range []struct {
 		program, how string
@@ -87,7 +88,7 @@ func TestRareFaultsOnTopics(t *testing.T) {
 
 // The program is configured for a second broker on an unusual port, which lacks the messages.
 func TestSecondBrokerWithTopics(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	for _, name := range []string{"kafka/idempotent", "pulsar/idempotent", "rocketmq/idempotent"} {
 		second := newTopicTest(t, name).Broker.Origin().Address.URL().Host
@@ -98,7 +99,7 @@ func TestSecondBrokerWithTopics(t *testing.T) {
 }
 
 func TestUntriedOffsetFaultsDenySafe(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	for program, env := range map[string]string{"kafka/timer-after-work": "TIMER=1h", "kafka/own-offsets": "LATEST=1"} {
 		t.Run(program, func(t *testing.T) {

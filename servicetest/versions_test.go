@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 const requeuer = "requeues-often"
@@ -31,7 +33,7 @@ func requeueOften(c consumer) {
 }
 
 func TestDeliveryLimitOfVersion4(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	for env, want := range map[string]string{"RETURNS=20": "", "RETURNS=21": "delivery-limit", "RETURNS=21 LIMIT=50": ""} {
 		if f := replay(t, newTest(t, requeuer, strings.Fields(env)...), onDelivery).findings[1]; f.Cause != want {

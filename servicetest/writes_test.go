@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/servicetest/history"
 )
@@ -17,7 +18,7 @@ func hasStruck(r *judged, how string) bool {
 }
 
 func TestFailedWrite(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	right := newTest(t, "idempotent")
 	right.Setup.Choice = history.Choice{FailWrites: true, Only: []string{"error at"}}
@@ -47,7 +48,7 @@ func TestSwallowedErrors(t *testing.T) {
 }
 
 func TestConsumerBehindAScriptIsNoWorker(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	test := newTest(t, "idempotent")
 	test.Lab.Scenario.Test.Command = []string{"sh", "-c", `"$0"; exit`, os.Args[0]}

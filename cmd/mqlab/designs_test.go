@@ -18,6 +18,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/compose/database"
 	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/observe/tracer"
 	"github.com/mqlab/mqlab/report"
 	"github.com/mqlab/mqlab/scenario"
@@ -28,9 +29,7 @@ import (
 // docs/reference/score.md must show the result.
 func TestDesignsAsPrograms(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("MQLAB_TEST") != "full" {
-		t.Skip("runs only with MQLAB_TEST=full")
-	}
+	short.OnlyInFull(t)
 	if err := tracer.Check(); err != nil {
 		t.Skip(err)
 	}

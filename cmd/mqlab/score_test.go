@@ -13,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/gate"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/report"
 	"github.com/mqlab/mqlab/scenario"
 )
@@ -21,9 +22,7 @@ import (
 // Every wrong design must be caught, and every correct design must pass.
 // docs/reference/score.md must show the result.
 func TestScore(t *testing.T) {
-	if os.Getenv("MQLAB_TEST") != "full" {
-		t.Skip("runs only with MQLAB_TEST=full")
-	}
+	short.OnlyInFull(t)
 	t.Parallel()
 	m := newMqlab(t)
 	designOf := map[string]string{} // by lab

@@ -20,6 +20,12 @@ import (
 // TestScripts runs the scripts in testdata/script. UPDATE=1 rewrites their golden files.
 func TestScripts(t *testing.T) { runScripts(t, "testdata/script") }
 
+// TestLongScripts runs the scripts that take a program through many tests.
+func TestLongScripts(t *testing.T) {
+	short.OnlyInFull(t)
+	runScripts(t, "testdata/long")
+}
+
 // TestTraps runs the regression labs in testdata/traps. Each lab once produced a wrong verdict
 // or no verdict. Add a file for each new case.
 func TestTraps(t *testing.T) { runScripts(t, "testdata/traps") }

@@ -12,19 +12,12 @@ import (
 	"github.com/google/shlex"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 func TestMain(m *testing.M) {
 	defer clitest.Cleanup()
 	m.Run()
-}
-
-// onlyInFull leaves a guide to the full suite. The default suite runs the README and the tutorial.
-func onlyInFull(t *testing.T) {
-	t.Helper()
-	if os.Getenv("MQLAB_TEST") != "full" {
-		t.Skip("needs MQLAB_TEST=full")
-	}
 }
 
 // buildServices builds the two services of the article into a folder.
@@ -37,7 +30,7 @@ func buildServices(t *testing.T, dir string) {
 
 // TestCasesOfTheArticle runs the commands of the manual, with and without the cure.
 func TestCasesOfTheArticle(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	page, err := os.ReadFile("../teach.md")
 	if err != nil {

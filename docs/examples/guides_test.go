@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
+	"github.com/mqlab/mqlab/internal/short"
 )
 
 const shop = "docs/examples/shop"
@@ -50,9 +51,9 @@ func readAll(t *testing.T, pattern string) map[string]string {
 // and applies the diff blocks.
 func TestGuides(t *testing.T) {
 	t.Parallel()
-	pages := []string{"tutorial", "../README"}
-	if os.Getenv("MQLAB_TEST") == "full" {
-		pages = append(pages, "job-queues", "fixes", "test-your-consumer", "producers", "life-cycles", "findings", "faster-tests", "zh")
+	pages := []string{"../README"}
+	if short.IsFull() {
+		pages = append(pages, "tutorial", "job-queues", "fixes", "test-your-consumer", "producers", "life-cycles", "findings", "faster-tests", "zh")
 	}
 	first := newClone(t)
 	setup := codeBlock.FindStringSubmatch(read(t, "../tutorial.md"))[2]

@@ -13,6 +13,7 @@ import (
 	"github.com/google/shlex"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/clitest"
+	"github.com/mqlab/mqlab/internal/short"
 	"github.com/mqlab/mqlab/report"
 )
 
@@ -25,7 +26,7 @@ var (
 
 // TestLesson runs the consumer of the lesson before and after each step.
 func TestLesson(t *testing.T) {
-	onlyInFull(t)
+	short.OnlyInFull(t)
 	t.Parallel()
 	text, err := os.ReadFile("../teach.md")
 	if err != nil {

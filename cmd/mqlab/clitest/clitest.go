@@ -82,7 +82,7 @@ func (m *CLI) Command(ctx context.Context, args ...string) *exec.Cmd {
 func (m *CLI) Run(args ...string) (stdout, stderr string, code int) {
 	m.T.Helper()
 	limit := 5 * time.Minute
-	if os.Getenv("MQLAB_TEST") == "full" { // the guides then run whole tests on real brokers
+	if short.IsFull() { // the guides then run whole tests on real brokers
 		limit = 15 * time.Minute
 	}
 	ctx, cancel := context.WithTimeout(m.T.Context(), limit)
