@@ -1,11 +1,14 @@
 name: mqlab
-description: Runs the tests of mqlab.yaml on real brokers, and uploads the report. Needs a Linux runner.
+description: Runs the tests of mqlab.yaml, or your labs, on real brokers, and uploads the report. Needs a Linux runner.
 inputs:
   brokers:
     description: The brokers to install, separated by spaces; any of rabbitmq, kafka, rocketmq and pulsar.
     default: rabbitmq
+  labs:
+    description: Runs no test, but every lab of this folder, on brokers in containers. The folder holds labs/, expected/ or both.
+    default: ""
   arguments:
-    description: Further arguments of mqlab test, such as --shard 1/4 or --split 1/3.
+    description: Further arguments of mqlab test or mqlab run, such as --shard 1/4.
     default: ""
   require-safe:
     description: With true, the job fails for any PASSED, even if flags have chosen its omissions. For a split test, the job that merges fails.
@@ -27,6 +30,7 @@ runs:
       run: bash "$GITHUB_ACTION_PATH/scripts/action.sh" key
       env:
         BROKERS: ${{ inputs.brokers }}
+        LABS: ${{ inputs.labs }}
     # actions/cache alone would save nothing after a verdict of NOT SAFE.
     - id: cache
       uses: actions/cache/restore@v5
@@ -37,6 +41,7 @@ runs:
       run: bash "$GITHUB_ACTION_PATH/scripts/action.sh" install
       env:
         BROKERS: ${{ inputs.brokers }}
+        LABS: ${{ inputs.labs }}
     - if: steps.cache.outputs.cache-hit != 'true'
       uses: actions/cache/save@v5
       with:
@@ -61,6 +66,7 @@ runs:
       working-directory: ${{ inputs.working-directory }}
       env:
         BROKERS: ${{ inputs.brokers }}
+        LABS: ${{ inputs.labs }}
         ARGUMENTS: ${{ inputs.arguments }}
         REQUIRE_SAFE: ${{ inputs.require-safe }}
     - if: always()

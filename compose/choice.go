@@ -121,6 +121,9 @@ func productOf(r *brokers.Registry, a brokers.Address) string {
 	return ""
 }
 
+// DemandsReal reports whether the user has chosen `real` for a product.
+func DemandsReal(product string, choices []Choice) bool { return choose(product, choices) == Real }
+
 // choose returns the provider or URL that the user chose for a product.
 func choose(product string, choices []Choice) string {
 	want := Auto

@@ -65,7 +65,7 @@ func (o *Opener) OpenOwn(ctx context.Context, product string, choices []Choice) 
 		return nil, err
 	}
 	if strings.Contains(want, "://") {
-		return nil, fmt.Errorf("the lab controls the broker's process, and %w: the broker was given as a URL", brokers.ErrNotOurs)
+		return nil, fmt.Errorf("the lab controls the broker's process, and %w: the broker was given as a URL; use --broker real instead", brokers.ErrNotOurs)
 	}
 	if kept != nil && kept.satisfies(want) {
 		want = kept.Provider
@@ -134,29 +134,50 @@ func taken(provider, product string) string {
 // auto uses the first available provider. When falling back to a simulated broker, auto
 // reports why the others are unavailable.
 func (o *Opener) auto(ctx context.Context, d brokers.Driver, want string) (brokers.Control, error) {
-	var why []string
+	name, why := o.firstAvailable(ctx, d.Name(), want)
+	if name == "" {
+		return nil, fmt.Errorf("no %s broker for %s: %s", want, d.Name(), strings.Join(why, "; "))
+	}
+	if name != Embedded {
+		why = nil // a real broker needs no explanation
+	}
+	o.Say(strings.Join(append([]string{taken(name, d.Name())}, why...), "; "))
+	return o.start(ctx, o.Providers[name], d)
+}
+
+// firstAvailable returns the provider for auto or real, or "", and why the earlier ones are unavailable.
+func (o *Opener) firstAvailable(ctx context.Context, product, want string) (provider string, why []string) {
 	for _, name := range providers() {
 		if want == Real && name == Embedded {
 			break
 		}
 		p, err := o.provider(name)
-		if err != nil {
-			return nil, err
+		if err == nil {
+			asked, cancel := context.WithTimeout(ctx, AutoTimeout)
+			err = p.Missing(asked, o, product)
+			cancel()
 		}
-		asked, cancel := context.WithTimeout(ctx, AutoTimeout)
-		err = p.Missing(asked, o, d.Name())
-		cancel()
-		if err != nil {
-			why = append(why, fmt.Sprintf("%s is %v", name, err))
-			continue
+		if err == nil {
+			return name, why
 		}
-		if name != Embedded {
-			why = nil // a real broker needs no explanation
-		}
-		o.Say(strings.Join(append([]string{taken(name, d.Name())}, why...), "; "))
-		return o.start(ctx, p, d)
+		why = append(why, fmt.Sprintf("%s is %v", name, err))
 	}
-	return nil, fmt.Errorf("no %s broker for %s: %s", want, d.Name(), strings.Join(why, "; "))
+	return "", why
+}
+
+// Simulates predicts whether Open will return a simulated broker. It starts nothing.
+func (o *Opener) Simulates(ctx context.Context, product string, choices []Choice) bool {
+	_, want, kept, err := o.asked(ctx, product, choices)
+	switch {
+	case err != nil: // Open reports it
+		return false
+	case want != Auto:
+		return want == Embedded
+	case kept != nil:
+		return kept.Provider == Embedded
+	}
+	provider, _ := o.firstAvailable(ctx, product, want)
+	return provider == Embedded
 }
 
 // Say passes a progress line to Note, if set.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The steps of action.yml. Usage: scripts/action.sh key|install|test
-# BROKERS, ARGUMENTS and REQUIRE_SAFE hold the action's inputs.
+# BROKERS, LABS, ARGUMENTS and REQUIRE_SAFE hold the action's inputs.
 set -euo pipefail
 source=$(cd "$(dirname "$0")/.." && pwd)
 bin=${XDG_CACHE_HOME:-$HOME/.cache}/mqlab/bin
@@ -29,7 +29,7 @@ allow_overlay() {
 
 case $1 in
 key)
-  echo "key=mqlab-$(uname -m)-$(fingerprint)-$(IFS=- && echo "${brokers[*]}")" >>"$GITHUB_OUTPUT"
+  echo "key=mqlab-$(uname -m)-$(fingerprint)-$(IFS=- && echo "${brokers[*]}")${LABS:+-labs}" >>"$GITHUB_OUTPUT"
   echo "folder=${bin%/bin}" >>"$GITHUB_OUTPUT"
   ;;
 install)
@@ -37,6 +37,7 @@ install)
   [ -x "$bin/mqlab" ] || GOTOOLCHAIN=auto GOFLAGS='' GOWORK=off CGO_ENABLED=0 \
     go build -C "$source" -buildvcs=false -o "$bin/mqlab" ./cmd/mqlab
   echo "$bin" >>"$GITHUB_PATH"
+  if [ -n "${LABS:-}" ] && [ ${#brokers[@]} != 0 ]; then exec "$bin/mqlab" broker install "${brokers[@]}" --broker container; fi
   allow_overlay
   if [[ " ${brokers[*]} " == *" rabbitmq "* ]]; then install_rabbitmq; fi
   if [ ${#brokers[@]} != 0 ]; then "$bin/mqlab" broker install "${brokers[@]}"; fi
@@ -45,10 +46,14 @@ test)
   # xargs splits the arguments at spaces and quotes, and expands nothing.
   words=$(xargs -r printf '%s\n' <<<"$ARGUMENTS") && arguments=()
   [ -z "$words" ] || mapfile -t arguments <<<"$words"
+  reports=(--runs mqlab-report/runs --junit mqlab-report/junit.xml --json mqlab-report/report.json --sarif mqlab-report/mqlab.sarif)
+  mkdir -p mqlab-report
+  if [ -n "${LABS:-}" ]; then
+    # real takes the images that the install step has pulled, and fails if a lab cannot run.
+    MQLAB_BROKER=${MQLAB_BROKER:-real} exec "$bin/mqlab" run '*/*' --labs "$LABS" "${reports[@]}" "${arguments[@]}"
+  fi
   # The default must not override the key in mqlab.yaml.
   [ "${REQUIRE_SAFE:-false}" = false ] || arguments+=(--require-safe="$REQUIRE_SAFE")
-  mkdir -p mqlab-report
-  MQLAB_BROKER=${MQLAB_BROKER:-native} exec "$bin/mqlab" test --runs mqlab-report/runs \
-    --junit mqlab-report/junit.xml --json mqlab-report/report.json --sarif mqlab-report/mqlab.sarif "${arguments[@]}"
+  MQLAB_BROKER=${MQLAB_BROKER:-native} exec "$bin/mqlab" test "${reports[@]}" "${arguments[@]}"
   ;;
 esac

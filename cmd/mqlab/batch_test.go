@@ -29,7 +29,7 @@ func TestBrokerDiesInBatch(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := newMqlab(t)
-			c, out := m.cli().Start("run", name+"/basic", "--broker", "simulated", "--repeat", "6")
+			c, out := m.cli().Start("run", name+"/basic", "--broker", "simulated", "--repeat", "6", "--parallel", "1")
 			clitest.Eventually(t, "the first run ends", func() bool {
 				_, err := os.Lstat(m.dir + "/runs/" + name + "/basic/latest")
 				return err == nil

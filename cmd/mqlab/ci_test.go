@@ -50,6 +50,17 @@ func TestActionPassesArgumentsAndVerdict(t *testing.T) {
 	}
 }
 
+func TestActionRunsLabsOnRealBrokersInContainers(t *testing.T) {
+	env := []string{"BROKERS=rabbitmq kafka", "LABS=our labs", "ARGUMENTS=--repeat 2", "GITHUB_PATH=path"}
+	if calls, _ := withFake(t, "mqlab", "", env, "scripts/action.sh", "install"); calls != "[broker][install][rabbitmq][kafka][--broker][container]" {
+		t.Errorf("install: got %s", calls)
+	}
+	calls, code := withFake(t, "mqlab", `[ "$MQLAB_BROKER" = real ] && exit 3`, env, "scripts/action.sh", "test")
+	if code != 3 || !strings.HasPrefix(calls, "[run][*/*][--labs][our labs]") || !strings.HasSuffix(calls, "[--repeat][2]") {
+		t.Errorf("exit code %d after %s", code, calls)
+	}
+}
+
 func TestActionRequiresSafeOnlyIfAsked(t *testing.T) {
 	for input, want := range map[string]string{"false": "mqlab.sarif]", "true": "[--require-safe=true]"} {
 		env := []string{"BROKERS=", "ARGUMENTS=", "REQUIRE_SAFE=" + input}

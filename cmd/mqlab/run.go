@@ -44,12 +44,12 @@ func (a *app) runCommand() *cobra.Command {
 		Args:    cobra.MinimumNArgs(1), ValidArgsFunction: a.labNames,
 		RunE: exit.Interruptible(func(ctx context.Context, args []string) error { return a.run(ctx, args, f) }),
 	}
-	c.Flags().StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated), container, native, simulated or a URL; per product: rabbitmq=native (default: $MQLAB_BROKER, or auto)")
+	c.Flags().StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated, and a skip is an error), container, native, simulated or a URL; per product: rabbitmq=native (default: $MQLAB_BROKER, or auto)")
 	console.CompleteProviders(c)
 	c.Flags().StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")
 	c.Flags().BoolVar(&f.keep, "keep", false, "leave the broker running after the run (stop it with mqlab broker down)")
 	c.Flags().IntVar(&f.repeat, "repeat", 1, "run each lab `N` times")
-	c.Flags().IntVar(&f.parallel, "parallel", 1, "run `N` labs in parallel")
+	c.Flags().IntVar(&f.parallel, "parallel", 0, "run `N` labs side by side (default: two for each core on simulated brokers, otherwise one)")
 	c.Flags().DurationVar(&f.timeout, "timeout", 0, "time limit for each run (default: the lab's timeout, or 60s)")
 	c.Flags().Var(&f.shard, "shard", console.ShardHelp)
 	f.reports.Flags(c)
@@ -71,8 +71,10 @@ func (a *app) runCommand() *cobra.Command {
 // resolve validates the flags that do not depend on the labs, and parses --at.
 func (f *runFlags) resolve() error {
 	switch {
-	case f.repeat < 1 || f.parallel < 1:
-		return exit.Usagef("--repeat and --parallel must be at least 1")
+	case f.repeat < 1:
+		return exit.Usagef("--repeat must be at least 1")
+	case f.parallel < 0:
+		return exit.Usagef("--parallel must not be negative")
 	case f.timeout < 0:
 		return exit.Usagef("--timeout must not be negative")
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/mqlab/mqlab/assert"
@@ -75,14 +76,14 @@ func (a *app) poolFor(jobs []job, o *compose.Opener, choices []compose.Choice, f
 	return a.newPool(o, choices, f, single)
 }
 
-// runAll runs up to f.parallel jobs at a time and prints each result as the job ends. The result of
+// runAll runs the jobs and prints each result as the job ends. The result of
 // a job is nil if an interruption came before its start.
 func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, p *scheduler.Pool) []*result {
 	results, all := make([]*result, len(jobs)), make([]*scenario.Lab, len(jobs))
 	for i, j := range jobs {
 		all[i] = j.lab
 	}
-	scheduler.Each(ctx, all, f.parallel, func(i, started int) {
+	p.Each(ctx, all, f.parallel, func(i, started int) {
 		if len(jobs) > 1 {
 			a.Say("[%d/%d] %s #%d", started, len(jobs), jobs[i].lab.ID, jobs[i].round)
 		}
@@ -105,6 +106,9 @@ func (a *app) runOne(ctx context.Context, j job, p *scheduler.Pool) *result {
 	res := &result{job: j, origin: brokers.Origin{Product: j.lab.Product}}
 	if err == nil {
 		err = p.Use(ctx, j.lab, func(r *runner.Runner) error { return a.runOn(ctx, p.Opener, r, res) })
+	}
+	if res.skip != "" && compose.DemandsReal(j.lab.Product, p.Choices) { // a gate must not pass without the lab
+		res.skip, err = "", fmt.Errorf("--broker real lets no lab be skipped: %s", res.skip)
 	}
 	if err != nil {
 		return res.failed(ctx, err)

@@ -70,11 +70,11 @@ type Database struct {
 	Close   func(context.Context) error
 }
 
-// Skips returns why a lab cannot run on this broker, or "".
+// Skips returns why a lab cannot run on this broker, with the remedy, or "".
 func (r *Runner) Skips(l *scenario.Lab) string {
 	for _, need := range l.Needs(r.Driver) {
-		if slices.Contains(r.Control.Origin().Lacks, need) {
-			return fmt.Sprintf("the lab requires %s, which %s lacks", need, r.Control.Origin())
+		if origin := r.Control.Origin(); slices.Contains(origin.Lacks, need) {
+			return lacking(origin, need)
 		}
 	}
 	for _, name := range l.Scenario.Databases() {
@@ -83,6 +83,18 @@ func (r *Runner) Skips(l *scenario.Lab) string {
 		}
 	}
 	return ""
+}
+
+// lacking names a capability that a broker lacks, and the flag that brings a broker with it.
+func lacking(origin brokers.Origin, need brokers.Capability) string {
+	kind, remedy := origin.Provider, "real"
+	if origin.Simulated() {
+		kind = "simulated"
+	}
+	if need == brokers.Network {
+		remedy = "container"
+	}
+	return fmt.Sprintf("the lab requires %s, which the %s broker lacks; use --broker %s", need, kind, remedy)
 }
 
 // Run runs a lab and returns the evidence, which the caller judges and seals. An error means that

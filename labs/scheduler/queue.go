@@ -1,5 +1,5 @@
-// Package scheduler decides when and on which broker a lab runs. Each orders the labs for several
-// workers, and a Pool gives each lab a broker. The caller runs and judges the labs.
+// Package scheduler decides when and on which broker a lab runs. A Pool orders the labs for several
+// workers, and gives each lab a broker. The caller runs and judges the labs.
 package scheduler
 
 import (
@@ -10,9 +10,8 @@ import (
 	"github.com/mqlab/mqlab/scenario"
 )
 
-// Each calls run for every lab, on at most the given number of workers, and waits for all calls.
-// started counts the calls so far, including this call. No lab starts after ctx has ended.
-func Each(ctx context.Context, all []*scenario.Lab, workers int, run func(index, started int)) {
+// each is Pool.Each for a fixed number of workers.
+func each(ctx context.Context, all []*scenario.Lab, workers int, run func(index, started int)) {
 	pending := newQueue(all, workers)
 	var running sync.WaitGroup
 	for worker := range min(workers, len(all)) {

@@ -58,7 +58,7 @@ func TestNoLabStartsAfterAnInterruption(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	var ran []int
-	Each(ctx, []*scenario.Lab{{}, {}, {}}, 1, func(index, started int) {
+	each(ctx, []*scenario.Lab{{}, {}, {}}, 1, func(index, started int) {
 		ran = append(ran, index)
 		if started == 2 {
 			cancel()
