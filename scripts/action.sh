@@ -50,7 +50,7 @@ test)
   mkdir -p mqlab-report
   if [ -n "${LABS:-}" ]; then
     # real takes the images that the install step has pulled, and fails if a lab cannot run.
-    MQLAB_BROKER=${MQLAB_BROKER:-real} exec "$bin/mqlab" run '*/*' --labs "$LABS" "${reports[@]}" "${arguments[@]}"
+    MQLAB_BROKER=${MQLAB_BROKER:-real} exec "$bin/mqlab" run '*/*' --labs "$LABS" --html mqlab-report/labs.html "${reports[@]}" "${arguments[@]}"
   fi
   # The default must not override the key in mqlab.yaml.
   [ "${REQUIRE_SAFE:-false}" = false ] || arguments+=(--require-safe="$REQUIRE_SAFE")

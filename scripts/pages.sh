@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Writes HTML pages from real runs and opens them in Chromium. Requires chromium and npm.
-#   scripts/pages.sh check [RUN...]   checks a run, a comparison, a test, and the page of each RUN
+#   scripts/pages.sh check [RUN...]   checks each kind of page, and the page of each RUN
 #   scripts/pages.sh pictures         renews docs/pictures; also requires RabbitMQ, pika and pngquant
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -38,6 +38,7 @@ check)
   MQLAB_BROKER=simulated examples --queue orders.crash --message "$message" --probe 'orders.db: SELECT order_id FROM orders' \
     --header "note=<img src=x onerror=alert(1)>$(printf %0300d 0)" --env 'MQLAB_BROKER_URL=${broker.url}' \
     -- "$mqlab" role consumer --lab rabbitmq/no-dedupe-crash
+  exits 0 run {rabbitmq,kafka}/{basic,broker-kill} --broker simulated --html index.html
   node "$root/scripts/browser/check.js" "$work"
   ;;
 pictures)

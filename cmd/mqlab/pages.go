@@ -41,39 +41,6 @@ func isBuiltIn(saved, builtIn *scenario.Lab) bool {
 	return samePath && source.Encode(saved.Scenario) == source.Encode(builtIn.Scenario)
 }
 
-// writeResults writes the page of `mqlab run`, if file is set.
-func (a *app) writeResults(results []*result, file string) error {
-	var dirs []string
-	for _, r := range results {
-		if r != nil && r.report != nil {
-			dirs = append(dirs, r.dir)
-		}
-	}
-	switch {
-	case file == "":
-		return nil
-	case dirs == nil:
-		return fmt.Errorf("%s has no timeline, because no lab has run", file)
-	}
-	return a.writeRuns(dirs, file)
-}
-
-// writeRuns writes the page of a run, or of several runs side by side.
-func (a *app) writeRuns(dirs []string, file string) error {
-	var runs []page.Run
-	for _, dir := range dirs {
-		if !isFolder(dir) {
-			return exit.Usagef("there is no run folder %s; for a lab, use mqlab run LAB --html FILE", dir)
-		}
-		r, err := a.load(dir)
-		if err != nil {
-			return err
-		}
-		runs = append(runs, r)
-	}
-	return a.WriteReport(console.HTML, file, page.OfRuns(runs, testcmd.Surroundings()).HTML)
-}
-
 // faultRun reads the folder of a test's fault. The test's folder dir may have moved since the test.
 func faultRun(dir string, saved report.Run) (*evidence.Run, error) {
 	run, err := evidence.LoadRun(filepath.Join(dir, filepath.Base(saved.Dir)), true)

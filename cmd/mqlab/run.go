@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/compose"
 	"github.com/mqlab/mqlab/gate"
 	"github.com/mqlab/mqlab/report"
-	"github.com/mqlab/mqlab/report/page"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/scenario/source"
 )
@@ -39,7 +38,8 @@ func (a *app) runCommand() *cobra.Command {
 		Use:   "run LAB...",
 		Short: "run labs and judge the results",
 		Long: "run runs labs and judges each against its expected file. LAB is BROKER/NAME, a glob such as\n'rabbitmq/*', or a file.\n\n" +
-			"The report goes to standard output and progress to standard error. Each run leaves a folder that\n`mqlab assert` can judge again.\n\n" + exit.Help(nil),
+			"The report goes to standard output and progress to standard error. Each run leaves a folder that\n`mqlab assert` can judge again.\n\n" +
+			"The page of two or three runs shows them side by side. More runs get an index.\n\n" + exit.Help(nil),
 		Example: "  mqlab run rabbitmq/consumer-crash\n  mqlab run 'rabbitmq/*' --broker native --repeat 5\n  mqlab run 'kafka/*' --broker real --junit junit.xml",
 		Args:    cobra.MinimumNArgs(1), ValidArgsFunction: a.labNames,
 		RunE: exit.Interruptible(func(ctx context.Context, args []string) error { return a.run(ctx, args, f) }),
@@ -53,7 +53,7 @@ func (a *app) runCommand() *cobra.Command {
 	c.Flags().DurationVar(&f.timeout, "timeout", 0, "time limit for each run (default: the lab's timeout, or 60s)")
 	c.Flags().Var(&f.shard, "shard", console.ShardHelp)
 	f.reports.Flags(c)
-	c.Flags().StringVar(&f.reports.HTML, "html", "", "also write the run to `FILE` as a web page; two or three runs stand side by side")
+	f.reports.PageFlags(c)
 	c.Flags().BoolVar(&f.evidence, "evidence", false, evidenceHelp)
 	c.Flags().StringVar(&f.change.Design, "design", "", "use consumer design `DESIGN` instead of the lab's (see mqlab help designs)")
 	c.Flags().StringVar(&f.at, "at", "", "inject the lab's fault at `CHECKPOINT` instead (see mqlab help checkpoints)")
@@ -114,9 +114,6 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 	if f.change.Hold != "" && len(jobs) > 1 {
 		return exit.Usagef("--hold requires a single run, but %d are selected", len(jobs))
 	}
-	if f.reports.HTML != "" && len(jobs) > page.MostRuns {
-		return exit.Usagef("--html shows at most %d runs, but %d are selected", page.MostRuns, len(jobs))
-	}
 	var used []string
 	for _, j := range jobs {
 		used = append(used, j.lab.Product)
@@ -133,6 +130,6 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 	p := a.poolFor(jobs, opener, choices, f)
 	results := a.runAll(ctx, jobs, f, p)
 	p.Close(ctx)
-	a.Mention(a.writeResults(results, f.reports.HTML))
+	a.Mention(f.reports.EachPage(func(format console.Format, file string) error { return a.writeLabs(entriesOf(results), format, file) }))
 	return a.conclude(results, f)
 }

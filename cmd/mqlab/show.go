@@ -27,10 +27,10 @@ func (a *app) showCommand() *cobra.Command {
 	var evidence bool
 	c := &cobra.Command{Use: "show LAB|RUN...", Short: "show the plan of a lab or the timeline of a run",
 		Long: "For a lab, show prints the planned steps, the lab file and the expected file.\nFor a run folder, show prints the timeline and the verdict.\n" +
-			"For the folder of a test or its history.json, show prints the findings.\n\nWith --html, show writes a self-contained web page instead. Two or three runs stand side by side.",
+			"For the folder of a test or its history.json, show prints the findings.\n\nWith --html, show writes a self-contained web page instead. Two or three runs stand side by side,\nand more runs get an index.",
 		Example: "  mqlab show rabbitmq/consumer-crash\n  mqlab show rabbitmq/consumer-crash --twin\n  mqlab show runs/rabbitmq/consumer-crash/latest\n" +
 			"  mqlab show runs/rabbitmq/consumer-crash/latest --html crash.html",
-		Args: cobra.RangeArgs(1, page.MostRuns), ValidArgsFunction: a.labsAndRuns}
+		Args: cobra.MinimumNArgs(1), ValidArgsFunction: a.labsAndRuns}
 	c.Flags().StringVar(&html, "html", "", "write the runs or the test to `FILE` as a web page; - is standard output")
 	c.Flags().BoolVar(&evidence, "evidence", false, evidenceHelp)
 	c.Flags().StringVar(&twin, "twin", "", "compare with the most similar lab that has the opposite outcome; --twin=`LAB` selects another lab")
@@ -45,7 +45,7 @@ func (a *app) showCommand() *cobra.Command {
 		case len(args) == 1 && isTest(args[0]):
 			return a.showTest(args[0], html)
 		case html != "":
-			return a.writeRuns(args, html)
+			return a.writeFolders(args, html)
 		case len(args) > 1:
 			return exit.Usagef("several runs require --html FILE")
 		case isFolder(args[0]):

@@ -9,12 +9,20 @@ import (
 	"github.com/mqlab/mqlab/report/secret"
 )
 
-//go:embed assets/test.md.tmpl
-var markdownLayout string
+var (
+	//go:embed assets/test.md.tmpl
+	testMarkdown string
+	//go:embed assets/overview.md.tmpl
+	overviewMarkdown string
+)
 
-// Markdown writes the page of a test in words.
+// Markdown writes the page of a test or of an overview in words.
 func (p *Page) Markdown(w io.Writer) error {
-	t, err := template.New("test").Funcs(template.FuncMap{"text": prose, "whole": escaped, "code": code, "fenced": fenced}).Parse(markdownLayout)
+	markdownLayout := testMarkdown
+	if p.Overview != nil {
+		markdownLayout = overviewMarkdown
+	}
+	t, err := template.New("page").Funcs(template.FuncMap{"text": prose, "whole": escaped, "code": code, "fenced": fenced}).Parse(markdownLayout)
 	if err != nil {
 		return err
 	}

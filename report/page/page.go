@@ -1,4 +1,4 @@
-// Package page explains runs and tests in a self-contained file: HTML, or Markdown for a test.
+// Package page explains runs and tests in a self-contained file: HTML, or Markdown for a test and an overview.
 // The sentences about events come from package timeline, and those about results from package assert.
 package page
 
@@ -46,12 +46,14 @@ type Run struct {
 	BuiltIn   bool // the lab is in mqlab's catalogue
 }
 
-// Page is the content of a file. Either Runs or Test is set.
+// Page is the content of a file. One of Runs, Overview and Test is set.
 type Page struct {
-	Title string
-	Runs  []summary
-	Chart *chart // of the runs
-	Test  *test
+	Title    string
+	Index    string // the URL of the overview that leads to this page, if any
+	Runs     []summary
+	Chart    *chart // of the runs
+	Overview *overview
+	Test     *test
 }
 
 // class is a CSS class.
@@ -82,14 +84,17 @@ func badge(o assert.Outcome, held, violated string) label {
 
 // clean hides the secrets and escapes the invisible characters in all texts of the page. The
 // templates shorten texts only afterwards, so that no half of a secret remains.
-func (p *Page) clean(runs []Run, surroundings []string) *Page {
-	var all []*scenario.Lab
+func (p *Page) clean(labs []*scenario.Lab, surroundings []string) *Page {
+	filter := secret.New(surroundings, labs...)
+	secret.Rewrite(p, func(s string) string { return source.Visible(filter.Hide(s)) })
+	return p
+}
+
+func labsOfRuns(runs []Run) (all []*scenario.Lab) {
 	for _, r := range runs {
 		all = append(all, r.Lab)
 	}
-	filter := secret.New(surroundings, all...)
-	secret.Rewrite(p, func(s string) string { return source.Visible(filter.Hide(s)) })
-	return p
+	return all
 }
 
 // HTML writes the page. The page's policy forbids all requests, and all scripts but its own.

@@ -69,7 +69,7 @@ func OfRuns(runs []Run, surroundings []string) *Page {
 			p.Title = fmt.Sprintf("The same fault in %d designs", len(runs))
 		}
 	}
-	return p.clean(runs, surroundings)
+	return p.clean(labsOfRuns(runs), surroundings)
 }
 
 func sameFault(runs []Run) bool {

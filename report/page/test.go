@@ -96,7 +96,7 @@ func OfTest(d *report.Document, runs []Run, surroundings []string) *Page {
 		t.Badge = label{"NO VERDICT", odd}
 	}
 	t.arrange()
-	return (&Page{Title: t.Badge.Text + ": " + t.Command, Test: t}).clean(runs[:1], surroundings)
+	return (&Page{Title: t.Badge.Text + ": " + t.Command, Test: t}).clean(labsOfRuns(runs[:1]), surroundings)
 }
 
 // arrange puts the failures first, and among them the simplest: those of the strip. If nothing has

@@ -23,9 +23,11 @@ async function inspect(tab, file) {
       return [
         ...violations.map((v) => `${v.id}: ${v.nodes[0].html}`),
         ...all("html").filter((html) => html.scrollWidth > html.clientWidth).map(() => "wider than the page"),
-        ...all("a[href]").filter((a) => !document.querySelector(a.hash)).map((a) => `dead link ${a.hash}`),
+        ...all("a[href^='#']").filter((a) => !document.querySelector(a.hash)).map((a) => `dead link ${a.hash}`),
       ];
     });
+    const links = await tab.$$eval("a[href^='.']", (anchors) => anchors.map((a) => a.href));
+    found.push(...links.filter((link) => !fs.existsSync(new URL(link))).map((link) => `dead link ${link}`));
     defects.push(...found.map((defect) => `${size.width} px, ${colorScheme}: ${defect}`));
   }
   return defects.map((defect) => `${file}: ${defect}`);

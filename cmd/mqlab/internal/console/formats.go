@@ -42,7 +42,7 @@ var beginnings = map[Format]string{
 	JUnit:    `^(<\?xml[^>]*>)?\s*<testsuite`,
 	SARIF:    `^\{\s*"\$schema":\s*"[^"]*sarif`,
 	HTML:     `(?s)^<!doctype html>.{0,200}` + regexp.QuoteMeta(pagePolicy),
-	Markdown: `^# .*\n\n(SAFE|NOT SAFE|PASSED|INCONCLUSIVE|NO VERDICT|The baseline run)\b`,
+	Markdown: `^<!-- Written by mqlab\. -->|^# .*\n\n(SAFE|NOT SAFE|PASSED|INCONCLUSIVE|NO VERDICT|The baseline run)\b`,
 }
 
 // begins reports whether a file that begins with head is empty, or is a report in this format.

@@ -17,7 +17,7 @@ import (
 )
 
 // Reports names the files that receive the verdicts in addition to the text output.
-type Reports struct{ json, junit, sarif, HTML string }
+type Reports struct{ json, junit, sarif, html, page string }
 
 // toOutput is the file name that means standard output.
 const toOutput = "-"
@@ -29,6 +29,33 @@ func (f *Reports) Flags(c *cobra.Command) {
 	c.Flags().StringVar(&f.sarif, "sarif", "", "also write the failures with their source lines to `FILE` as SARIF; - works as for --json")
 }
 
+// PageFlags adds --html and --report to a command that runs labs.
+func (f *Reports) PageFlags(c *cobra.Command) {
+	c.Flags().StringVar(&f.html, "html", "", "also write a web page to `FILE`; an index keeps the page of each run in a folder beside it")
+	c.Flags().StringVar(&f.page, "report", "", "also write a report to `FILE`: a web page if the name ends in .html, otherwise Markdown")
+}
+
+// AliasHTML adds --html to a command that has its own --report.
+func AliasHTML(c *cobra.Command) {
+	c.Flags().Func("html", "the same as --report, for a `FILE` whose name ends in .html", func(file string) error {
+		if PageFormat(file) != HTML {
+			return errors.New("the name must end in .html")
+		}
+		return c.Flags().Set("report", file)
+	})
+}
+
+// EachPage calls write for the files of --html and --report.
+func (f Reports) EachPage(write func(format Format, file string) error) error {
+	var errs []error
+	for _, t := range f.pages() {
+		if t.file != "" {
+			errs = append(errs, write(t.format, t.file))
+		}
+	}
+	return errors.Join(errs...)
+}
+
 // check refuses two reports in the same file.
 func (f Reports) check() error {
 	if f.json != "" && f.json == f.junit {
@@ -37,19 +64,24 @@ func (f Reports) check() error {
 	if f.sarif != "" && slices.Contains([]string{f.json, f.junit}, f.sarif) {
 		return exit.Usagef("--sarif and another report cannot both write to %s", f.sarif)
 	}
-	if f.HTML != "" && slices.Contains([]string{f.json, f.junit, f.sarif}, f.HTML) {
-		return exit.Usagef("--html and another report cannot both write to %s", f.HTML)
+	if f.html != "" && slices.Contains([]string{f.json, f.junit, f.sarif}, f.html) {
+		return exit.Usagef("--html and another report cannot both write to %s", f.html)
+	}
+	if f.page != "" && slices.Contains([]string{f.json, f.junit, f.sarif, f.html}, f.page) {
+		return exit.Usagef("--report and another report cannot both write to %s", f.page)
 	}
 	return nil
 }
 
 func (f Reports) targets() []target {
-	return []target{{JSON, f.json}, {JUnit, f.junit}, {SARIF, f.sarif}, {HTML, f.HTML}}
+	return append([]target{{JSON, f.json}, {JUnit, f.junit}, {SARIF, f.sarif}}, f.pages()...)
 }
+
+func (f Reports) pages() []target { return []target{{HTML, f.html}, {PageFormat(f.page), f.page}} }
 
 // Page returns the writer for the text output.
 func (c *Console) Page(f Reports) io.Writer {
-	if slices.Contains([]string{f.json, f.junit, f.sarif, f.HTML}, toOutput) {
+	if slices.Contains([]string{f.json, f.junit, f.sarif, f.html, f.page}, toOutput) {
 		return forText(c.Err)
 	}
 	return forText(c.Out)

@@ -23,8 +23,12 @@ type target struct {
 // stored reports whether the target is an existing file, and no stream or device.
 func (t target) stored() bool {
 	info, err := os.Stat(t.file)
-	isStream := t.file == toOutput || strings.HasPrefix(t.file, "/dev/std") || strings.HasPrefix(t.file, "/dev/fd/")
-	return err == nil && info.Mode().IsRegular() && !isStream
+	return err == nil && info.Mode().IsRegular() && !IsStream(t.file)
+}
+
+// IsStream reports whether the name of a report stands for standard output or another open file.
+func IsStream(file string) bool {
+	return file == toOutput || strings.HasPrefix(file, "/dev/std") || strings.HasPrefix(file, "/dev/fd/")
 }
 
 // check refuses to replace anything but an empty file or a report of the same format. In `--json labs/*.yaml`, the
@@ -63,11 +67,11 @@ func (c *Console) ClaimFlags(cmd *cobra.Command) {
 		value, _ := flags.GetString(name) // empty if the command has no such flag, or if it takes no file
 		return value
 	}
-	f := Reports{json: file("json"), junit: file("junit"), sarif: file("sarif"), HTML: file("html")}
+	f := Reports{json: file("json"), junit: file("junit"), sarif: file("sarif"), html: file("html"), page: file("report")}
 	if merges := flags.Lookup("shard") == nil; merges && report.IsShard(f.json) {
 		f.json = ""
 	}
-	c.claim(append(f.targets(), target{PageFormat(file("report")), file("report")})...) //nolint:errcheck // the mistake comes first
+	c.claim(f.targets()...) //nolint:errcheck // the mistake comes first
 }
 
 func (c *Console) claim(targets ...target) (refusal error) {

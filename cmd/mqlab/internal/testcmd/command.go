@@ -48,6 +48,7 @@ func (a *Tester) testCommand() *cobra.Command {
 	c.Flags().Var(&s.shard, "shard", console.ShardHelp)
 	console.CompleteProviders(c)
 	s.reports.Flags(c)
+	console.AliasHTML(c)
 	c.Flags().BoolVar(&helpAll, "help-all", false, "print the help with all flags")
 	showFlags(c, firstFlags(), "\nmqlab test --help-all lists all flags.\n")
 	return c

@@ -31,7 +31,7 @@ func allFlags() []flagGroup {
 		{"Which faults run", "dry all fail-writes only skip fail-fast budget split"},
 		{"Which failures count", "strict allow accept waive require-safe"},
 		{"Time", "parallel timeout wait settle outage real-time no-quick-start"},
-		{"Output", "verbose report json junit sarif code no-lines runs help-all"},
+		{"Output", "verbose report html json junit sarif code no-lines runs help-all"},
 		{"Saved tests", "config name shard"},
 	}
 }
