@@ -68,8 +68,9 @@ func (l *Lab) Apply(c Change) error {
 	return nil
 }
 
-// HoldPool makes a crash after the ack find a pool's worker before its commit. Otherwise the worker
-// would finish while the receive loop waits at the gate, and the crash would show nothing.
+// HoldPool decides the race between a pool's worker and the receive loop. A crash after the ack finds the worker
+// before its commit, and a crash of the worker finds the loop after its ack. Otherwise one would go on while the other
+// waits at the gate, and the result would be a matter of luck.
 // HoldPool affects only a changed lab. Apply does not call HoldPool, because saved runs may lack the hold.
 func (l *Lab) HoldPool() {
 	if l.Changed == (Change{}) {
@@ -77,16 +78,19 @@ func (l *Lab) HoldPool() {
 	}
 	sc := &l.Scenario
 	s := &sc.Steps[slices.IndexFunc(sc.Steps, Step.Consumes)] // Apply has found a consumer
-	pooled := slices.Contains(Designs()[sc.ConsumerOf(*s).Design].Pool, gate.BeforeCommit)
-	onlyHalts := s.Halt != nil && s.Halt.When == nil && len(s.Faults()) == 1
-	if !pooled || !onlyHalts {
+	pool, h := Designs()[sc.ConsumerOf(*s).Design].Pool, s.Halt
+	onlyHalts := h != nil && h.When == nil && len(s.Faults()) == 1
+	if pool == nil || !onlyHalts {
 		return
 	}
-	h := s.Halt
-	crashesAfterAck := h.At == gate.AfterAck && h.How != HowTerm && h.Arrival <= 1
-	if crashesAfterAck {
-		s.Hold = &Hold{Where: Where{At: gate.BeforeCommit, Message: h.Message}}
-		h.When = &Condition{Step: source.Names{s.Name}, Checkpoint: gate.BeforeCommit, Message: h.Message}
+	other := gate.AfterAck
+	if h.At == gate.AfterAck {
+		other = gate.BeforeCommit
+	}
+	races, crashesAtOnce := h.At == gate.AfterAck || slices.Contains(pool, h.At), h.How != HowTerm && h.Arrival <= 1
+	if races && crashesAtOnce {
+		s.Hold = &Hold{Where: Where{At: other, Message: h.Message}}
+		h.When = &Condition{Step: source.Names{s.Name}, Checkpoint: other, Message: h.Message}
 	}
 }
 

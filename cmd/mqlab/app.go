@@ -62,7 +62,7 @@ func (a *app) root() *cobra.Command {
 	})
 	c.PersistentFlags().StringVar(&a.labsDir, "labs", "", "read labs from `DIR`/labs and DIR/expected, and extra fixtures from DIR/messages")
 	c.AddCommand(a.tester().Commands()...)
-	c.AddCommand(a.mergeCommand(), a.runCommand(), a.listCommand(), a.showCommand(), a.newCommand(), a.checkCommand(), a.assertCommand(), a.brokerCommand(),
+	c.AddCommand(a.mergeCommand(), a.runCommand(), a.tableCommand(), a.listCommand(), a.showCommand(), a.newCommand(), a.checkCommand(), a.assertCommand(), a.brokerCommand(),
 		a.doctorCommand(), a.schemaCommand(), a.versionCommand(), a.roleCommand(), a.embeddedCommand(), a.guardCommand())
 	c.AddCommand(a.topics()...)
 	wrongArgs(c)

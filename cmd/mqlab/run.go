@@ -30,6 +30,7 @@ type runFlags struct {
 	evidence bool
 	change   scenario.Change
 	at       string
+	choices  []compose.Choice // from broker
 }
 
 func (a *app) runCommand() *cobra.Command {
@@ -44,16 +45,11 @@ func (a *app) runCommand() *cobra.Command {
 		Args:    cobra.MinimumNArgs(1), ValidArgsFunction: a.labNames,
 		RunE: exit.Interruptible(func(ctx context.Context, args []string) error { return a.run(ctx, args, f) }),
 	}
-	c.Flags().StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated, and a skip is an error), container, native, simulated or a URL; per product: rabbitmq=native (default: $MQLAB_BROKER, or auto)")
-	console.CompleteProviders(c)
-	c.Flags().StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")
+	f.commonFlags(c)
 	c.Flags().BoolVar(&f.keep, "keep", false, "leave the broker running after the run (stop it with mqlab broker down)")
 	c.Flags().IntVar(&f.repeat, "repeat", 1, "run each lab `N` times")
-	c.Flags().IntVar(&f.parallel, "parallel", 0, "run `N` labs side by side (default: two for each core on simulated brokers, otherwise one)")
-	c.Flags().DurationVar(&f.timeout, "timeout", 0, "time limit for each run (default: the lab's timeout, or 60s)")
 	c.Flags().Var(&f.shard, "shard", console.ShardHelp)
 	f.reports.Flags(c)
-	f.reports.PageFlags(c)
 	c.Flags().BoolVar(&f.evidence, "evidence", false, evidenceHelp)
 	c.Flags().StringVar(&f.change.Design, "design", "", "use consumer design `DESIGN` instead of the lab's (see mqlab help designs)")
 	c.Flags().StringVar(&f.at, "at", "", "inject the lab's fault at `CHECKPOINT` instead (see mqlab help checkpoints)")
@@ -68,7 +64,17 @@ func (a *app) runCommand() *cobra.Command {
 	return c
 }
 
-// resolve validates the flags that do not depend on the labs, and parses --at.
+// commonFlags adds the flags of run and table.
+func (f *runFlags) commonFlags(c *cobra.Command) {
+	c.Flags().StringArrayVar(&f.broker, "broker", nil, "`BROKER` to use: auto, real (never simulated, and a skip is an error), container, native, simulated or a URL; per product: rabbitmq=native (default: $MQLAB_BROKER, or auto)")
+	console.CompleteProviders(c)
+	c.Flags().StringVar(&f.runs, "runs", "runs", "write run folders to `DIR`")
+	c.Flags().IntVar(&f.parallel, "parallel", 0, "run `N` labs side by side (default: two for each core on simulated brokers, otherwise one)")
+	c.Flags().DurationVar(&f.timeout, "timeout", 0, "time limit for each run (default: the lab's timeout, or 60s)")
+	f.reports.PageFlags(c)
+}
+
+// resolve validates the flags that do not depend on the labs, and parses --at and --broker.
 func (f *runFlags) resolve() error {
 	switch {
 	case f.repeat < 1:
@@ -92,20 +98,25 @@ func (f *runFlags) resolve() error {
 		}
 		f.change.At = cp
 	}
+	var err error
+	if f.choices, err = compose.ParseChoices(products.Registry(), f.broker); err != nil {
+		return exit.With(exit.Usage, err)
+	}
 	return nil
 }
 
-func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
+// begin claims the reports of a command that runs labs, and resolves its flags.
+func (a *app) begin(f *runFlags) error {
 	a.Judges = true
 	if err := a.Claim(f.reports); err != nil {
 		return err
 	}
-	if err := f.resolve(); err != nil {
+	return f.resolve()
+}
+
+func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
+	if err := a.begin(&f); err != nil {
 		return err
-	}
-	choices, err := compose.ParseChoices(products.Registry(), f.broker)
-	if err != nil {
-		return exit.With(exit.Usage, err)
 	}
 	jobs, err := a.jobs(globs, f)
 	if err != nil {
@@ -114,22 +125,34 @@ func (a *app) run(ctx context.Context, globs []string, f runFlags) error {
 	if f.change.Hold != "" && len(jobs) > 1 {
 		return exit.Usagef("--hold requires a single run, but %d are selected", len(jobs))
 	}
+	if err := f.checkAddresses(jobs); err != nil {
+		return err
+	}
+	jobs = report.Take(&f.shard, jobs, func(j job) string { return j.lab.ID })
+	announce := func(j job, started int) {
+		if len(jobs) > 1 {
+			a.Say("[%d/%d] %s #%d", started, len(jobs), j.lab.ID, j.round)
+		}
+		if j.round == 1 {
+			a.Note("%s uses %s", j.lab.ID, j.lab.Files())
+		}
+	}
+	results, err := a.runAll(ctx, jobs, f, announce, func(r *result) { a.print(r, len(jobs), f) })
+	if err != nil {
+		return err
+	}
+	a.Mention(f.reports.EachPage(func(format console.Format, file string) error { return a.writeLabs(entriesOf(results), format, file) }))
+	return a.conclude(results, f)
+}
+
+// checkAddresses refuses the URL of a broker that no job uses. MQLAB_BROKER may list such brokers.
+func (f *runFlags) checkAddresses(jobs []job) error {
 	var used []string
 	for _, j := range jobs {
 		used = append(used, j.lab.Product)
 	}
-	if name := compose.Unused(choices, used); name != "" && len(f.broker) > 0 { // MQLAB_BROKER may list brokers that this run does not use
+	if name := compose.Unused(f.choices, used); name != "" && len(f.broker) > 0 {
 		return exit.Usagef("--broker: the address is for %s, but no %s lab is selected", name, name)
 	}
-	jobs = report.Take(&f.shard, jobs, func(j job) string { return j.lab.ID })
-	opener, err := a.opener()
-	if err != nil {
-		return err
-	}
-	defer a.close(opener)
-	p := a.poolFor(jobs, opener, choices, f)
-	results := a.runAll(ctx, jobs, f, p)
-	p.Close(ctx)
-	a.Mention(f.reports.EachPage(func(format console.Format, file string) error { return a.writeLabs(entriesOf(results), format, file) }))
-	return a.conclude(results, f)
+	return nil
 }

@@ -37,6 +37,9 @@ type result struct {
 	code   int
 }
 
+// ran reports whether the job has a verdict.
+func (r *result) ran() bool { return r.report != nil }
+
 // jobs loads and checks every lab before any broker is touched.
 func (a *app) jobs(names []string, f runFlags) ([]job, error) {
 	c, err := a.catalogue()
@@ -68,32 +71,34 @@ func (a *app) jobs(names []string, f runFlags) ([]job, error) {
 
 // poolFor returns the brokers for the jobs. A single job shows its steps, and its simulated broker
 // runs in this process unless the broker must die or stay.
-func (a *app) poolFor(jobs []job, o *compose.Opener, choices []compose.Choice, f runFlags) *scheduler.Pool {
+func (a *app) poolFor(jobs []job, o *compose.Opener, f runFlags) *scheduler.Pool {
 	single := len(jobs) == 1
 	if single && !f.keep && !jobs[0].lab.Scenario.OwnBroker() {
 		o.Providers[compose.Embedded] = native.InProcess{}
 	}
-	return a.newPool(o, choices, f, single)
+	return a.newPool(o, f.choices, f, single)
 }
 
-// runAll runs the jobs and prints each result as the job ends. The result of
-// a job is nil if an interruption came before its start.
-func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, p *scheduler.Pool) []*result {
+// runAll runs the jobs, and calls begins and ends for each, from any goroutine. The result of a job is nil if an
+// interruption came before its start.
+func (a *app) runAll(ctx context.Context, jobs []job, f runFlags, begins func(j job, started int), ends func(*result)) ([]*result, error) {
+	opener, err := a.opener()
+	if err != nil {
+		return nil, err
+	}
+	defer a.close(opener)
+	p := a.poolFor(jobs, opener, f)
+	defer p.Close(ctx)
 	results, all := make([]*result, len(jobs)), make([]*scenario.Lab, len(jobs))
 	for i, j := range jobs {
 		all[i] = j.lab
 	}
 	p.Each(ctx, all, f.parallel, func(i, started int) {
-		if len(jobs) > 1 {
-			a.Say("[%d/%d] %s #%d", started, len(jobs), jobs[i].lab.ID, jobs[i].round)
-		}
-		if jobs[i].round == 1 {
-			a.Note("%s uses %s", jobs[i].lab.ID, jobs[i].lab.Files())
-		}
+		begins(jobs[i], started)
 		results[i] = a.runOne(ctx, jobs[i], p)
-		a.print(results[i], len(jobs), f)
+		ends(results[i])
 	})
-	return results
+	return results, nil
 }
 
 // runOne runs a job with new message numbers.

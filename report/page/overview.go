@@ -35,12 +35,14 @@ type group struct {
 
 type overviewRow struct {
 	Name, Text string
+	Note       string // gives the results away
 	Cells      []overviewCell
 }
 
 // overviewCell has a tile for each round.
 type overviewCell struct {
 	Column string
+	Step   int // the cell's place in time, from 1; 0 if the columns have no order
 	Tiles  []tile
 }
 
