@@ -30,7 +30,7 @@ func (a *app) load(dir string) (page.Run, error) {
 		return r, fmt.Errorf("read the run in %s: %w", dir, err)
 	}
 	own, err := scenario.NewCatalogue(labs.Files(), expected.Files(), products.Registry()).Load(r.Lab.ID)
-	r.BuiltIn = err == nil && isBuiltIn(r.Lab, own)
+	r.BuiltIn = err == nil && own.Apply(r.Lab.Changed) == nil && isBuiltIn(r.Lab, own)
 	return r, nil
 }
 
