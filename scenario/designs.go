@@ -26,6 +26,14 @@ type Design struct {
 // Affects reports whether the design has a side effect at the sink.
 func (d Design) Affects() bool { return slices.Contains(d.First, gate.BeforeEffect) }
 
+// MarksAlone reports whether the marker is durable at after-claim, without the business row.
+func (d Design) MarksAlone() bool {
+	return slices.Contains(d.First, gate.AfterClaim) && !d.MarksWithRow()
+}
+
+// MarksWithRow reports whether the marker and the business row commit together.
+func (d Design) MarksWithRow() bool { return slices.Contains(d.InTx, gate.AfterClaim) }
+
 // AcksFirst reports whether a delivery is acknowledged before its work is done.
 func (d Design) AcksFirst() bool {
 	return slices.Index(d.First, gate.AfterAck) < slices.Index(d.First, gate.AfterCommit)

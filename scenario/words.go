@@ -17,7 +17,7 @@ type Word struct {
 	Keys    []string
 }
 
-// Builtin is the key that marks the acknowledged lines of mqlab's own consumer. Released expected
+// Builtin is the key that marks the acknowledged and marker_committed lines of mqlab's own consumer. Released expected
 // files count a consumer's lines without these lines, so an assertion must name the key to see them.
 const Builtin = "builtin"
 
@@ -74,6 +74,11 @@ func Words() map[string]Word {
 			Meaning: "the business row is durable",
 			Roles:   []string{RoleProducer, RoleConsumer},
 			Keys:    worked,
+		},
+		"marker_committed": {
+			Meaning: "the marker is durable, in a write of its own; the line has builtin=true, and only an assertion that names this pair sees it",
+			Roles:   consumer,
+			Keys:    messageWith(Builtin),
 		},
 		"retried": {
 			Meaning: "the producer got no answer and sends again",

@@ -177,6 +177,9 @@ func (h *handling) work(ctx context.Context) error {
 }
 
 func (h *handling) reach(ctx context.Context, cp gate.Checkpoint) error {
+	if cp == gate.AfterClaim && scenario.Designs()[h.settings.Design].MarksAlone() {
+		h.log.line("marker_committed", append(h.pairs(), scenario.Pair{Key: scenario.Builtin, Value: "true"})...)
+	}
 	return h.role.reach(ctx, cp, h.envelope.MessageID, h.envelope.AggregateID, func() { h.log.line("crash_injected", h.pairs()...) })
 }
 

@@ -27,6 +27,7 @@ var phrases = map[string]struct {
 	"returned":            {"returned by the broker as unroutable", Bad},
 	"received":            {"delivered", Plain},
 	"business_committed":  {"row committed", Good},
+	"marker_committed":    {"marker committed", Plain},
 	"duplicate_skipped":   {"seen before: skipped", Good},
 	"redelivered_skipped": {"marked as redelivered: skipped", Odd},
 	"effect_done":         {"SIDE EFFECT performed", Good},
@@ -136,7 +137,7 @@ func route(step, status string) (from, to string) {
 		return step, Broker
 	case "received", "returned", "asked", "read", "ack_refused":
 		return Broker, step
-	case "business_committed", "changed", "archived", "rolled_back":
+	case "business_committed", "marker_committed", "changed", "archived", "rolled_back":
 		return step, Database
 	case "called":
 		return caller, step
