@@ -14,12 +14,13 @@ import (
 
 // Entry is the result of the delivery check for a unit of work.
 type Entry struct {
-	Key      string `json:"key"`               // the business key, or the fixture name if the key has several events
-	Produced bool   `json:"produced"`          // a message reached the broker, or the producer committed the order
-	Rows     int    `json:"rows"`              // rows of finished work
-	Effects  int    `json:"effects,omitempty"` // side effects at the sink
-	Queued   bool   `json:"queued,omitempty"`  // the broker still holds a message for this work
-	Fate     Fate   `json:"fate,omitempty"`    // empty if the run does not prove a fate
+	Key      string `json:"key"`                // the business key, or the fixture name if the key has several events
+	Produced bool   `json:"produced"`           // a message reached the broker, or the producer committed the order
+	Rows     int    `json:"rows"`               // rows of finished work
+	Effects  int    `json:"effects,omitempty"`  // side effects at the sink
+	Queued   bool   `json:"queued,omitempty"`   // the broker still holds a message for this work
+	Fate     Fate   `json:"fate,omitempty"`     // empty if the run does not prove a fate
+	Repaired bool   `json:"repaired,omitempty"` // no message was left for this work until a reconcile step sent another
 
 	messages   []string // IDs of the messages that request this work
 	maybeSent  bool     // a crashed producer may have sent a message

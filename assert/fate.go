@@ -3,6 +3,8 @@ package assert
 import (
 	"fmt"
 	"slices"
+
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // Fate says how a unit of work ended. In a test, the fate is the message's outcome.
@@ -27,7 +29,28 @@ func (j *judge) setFates() {
 	}
 	for i, e := range j.entries {
 		j.entries[i].Fate = j.fate(e)
+		j.entries[i].Repaired = j.entries[i].Fate == Once && j.reconciled(e.Key)
 	}
+}
+
+// reconciled reports whether a reconcile step sent work for which every earlier message had been delivered, if there was any.
+func (j *judge) reconciled(key string) bool {
+	if !slices.ContainsFunc(j.scenario.Steps, func(s scenario.Step) bool { return s.RoleName() == scenario.RoleReconcile }) {
+		return false // spares a large run the search
+	}
+	waiting := 0
+	for _, l := range j.own {
+		switch s, _ := j.scenario.Step(l.Step); {
+		case j.about(l) != key:
+		case confirms(l) && s.RoleName() == scenario.RoleReconcile:
+			return waiting <= 0
+		case confirms(l):
+			waiting++
+		case l.Get("status") == "received" && !j.again[place(l)]:
+			waiting--
+		}
+	}
+	return false
 }
 
 func (j *judge) fate(e Entry) Fate {

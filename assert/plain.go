@@ -9,7 +9,7 @@ import (
 	"github.com/mqlab/mqlab/scenario"
 )
 
-// sentences explains each unit of work that was not done exactly once, with the cause if the logs
+// sentences explains each unit of work that was not done exactly once, or only after a repair, with the cause if the logs
 // show a cause. predicted means that an assertion expected this result.
 func (j *judge) sentences(predicted bool) []string {
 	lost, doubled, phantom, dead, prefix := "was LOST", "was done %d TIMES", "is a PHANTOM", "is a DEAD LETTER", ""
@@ -36,6 +36,11 @@ func (j *judge) sentences(predicted bool) []string {
 			}
 		case Queued:
 			text = "is still queued on the broker"
+		case Once:
+			if e.Repaired {
+				out = append(out, e.Key+" was LOST, and then repaired: a comparison of the two databases found it missing, and sent it again")
+			}
+			continue
 		default:
 			continue
 		}

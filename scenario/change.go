@@ -13,8 +13,8 @@ import (
 // Change overrides parts of a lab for a single run. The lab's expected file no longer applies:
 // every message must be handled exactly once.
 type Change struct {
-	Design string          `json:"design,omitempty"` // of every consumer
-	At     gate.Checkpoint `json:"at,omitempty"`     // where the consumers' faults strike
+	Design string          `json:"design,omitempty"` // of every consumer, or of every producer
+	At     gate.Checkpoint `json:"at,omitempty"`     // where the faults of those steps strike
 	Hold   string          `json:"hold,omitempty"`   // CHECKPOINT[:MESSAGE] or any: an interactive stop that replaces the consumers' faults
 }
 
@@ -41,14 +41,20 @@ func (l *Lab) Apply(c Change) error {
 		return nil
 	}
 	sc := &l.Scenario
-	if c.Design != "" && !slices.Contains(DesignNames(), c.Design) {
-		return fmt.Errorf("no design is named %q%s", c.Design, source.Nearest(c.Design, DesignNames()))
+	if all := AllDesignNames(); c.Design != "" && !slices.Contains(all, c.Design) {
+		return fmt.Errorf("no design is named %q%s", c.Design, source.Nearest(c.Design, all))
 	}
 	hand, err := parseHold(c.Hold)
 	if err != nil {
 		return err
 	}
 	l.Changed, l.Expected = c, source.File{}
+	if slices.Contains(ProducerNames(), c.Design) {
+		if err := sc.changeProducers(c); err != nil {
+			return fmt.Errorf("change the producer of %s: %w", l.ID, err)
+		}
+		c = Change{Hold: c.Hold}
+	}
 	var consumers []int
 	for i := range sc.Steps {
 		s := &sc.Steps[i]

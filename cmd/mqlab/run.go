@@ -51,10 +51,10 @@ func (a *app) runCommand() *cobra.Command {
 	c.Flags().Var(&f.shard, "shard", console.ShardHelp)
 	f.reports.Flags(c)
 	c.Flags().BoolVar(&f.evidence, "evidence", false, evidenceHelp)
-	c.Flags().StringVar(&f.change.Design, "design", "", "use consumer design `DESIGN` instead of the lab's (see mqlab help designs)")
+	c.Flags().StringVar(&f.change.Design, "design", "", "give the consumers or the producers this `DESIGN` instead of the lab's (see mqlab help designs)")
 	c.Flags().StringVar(&f.at, "at", "", "inject the lab's fault at `CHECKPOINT` instead (see mqlab help checkpoints)")
 	c.Flags().StringVar(&f.change.Hold, "hold", "", "pause consumers at `CHECKPOINT[:MESSAGE]` (or any) and ask how to continue")
-	c.RegisterFlagCompletionFunc("design", cobra.FixedCompletions(scenario.DesignNames(), cobra.ShellCompDirectiveNoFileComp)) //nolint:errcheck // the flag exists
+	c.RegisterFlagCompletionFunc("design", cobra.FixedCompletions(scenario.AllDesignNames(), cobra.ShellCompDirectiveNoFileComp)) //nolint:errcheck // the flag exists
 	checkpoints := []string{scenario.HoldAny}
 	for _, cp := range gate.Checkpoints() {
 		checkpoints = append(checkpoints, string(cp))

@@ -72,23 +72,36 @@ func resultOf(r Run) label {
 	return label{headline(r.Report), append(fates(r.Report), fate{Word: label{Class: odd}})[0].Word.Class}
 }
 
-// lanesOf orders the parties: senders, the broker, receivers, and the places of the work.
+// lanesOf orders the parties: senders with their own databases, the broker, receivers, and the places of the work.
 func lanesOf(events []timeline.Event) []string {
-	const sender, broker, receiver, store = 0, 1, 2, 3
+	const sendersStore, sender, broker, receiver, store = 0, 1, 2, 3, 4
 	lanes, rank := []string{timeline.Broker}, map[string]int{}
 	for _, e := range events {
 		for _, party := range []string{e.From, e.To} {
 			if !slices.Contains(lanes, party) {
 				lanes, rank[party] = append(lanes, party), receiver
 			}
+			if isPlace(party) {
+				rank[party] = store
+			}
 		}
 		if slices.Contains([]string{"confirmed", "produced", "unconfirmed", "half_stored", "returned"}, e.Kind) {
 			rank[e.Step] = sender
 		}
 	}
-	rank[timeline.Broker], rank[timeline.Database], rank[timeline.Service] = broker, store, store
+	for _, e := range events {
+		if rank[e.From] == sender && timeline.IsStore(e.To) && e.To != timeline.Database {
+			rank[e.To] = sendersStore
+		}
+	}
+	rank[timeline.Broker] = broker
 	slices.SortStableFunc(lanes, func(a, b string) int { return rank[a] - rank[b] })
 	return lanes
+}
+
+// isPlace reports whether a party is no process, and so lasts as long as the run.
+func isPlace(party string) bool {
+	return timeline.IsStore(party) || party == timeline.Broker || party == timeline.Service
 }
 
 // focusOf returns the message in question: a harmed message, or else the message that a fault
@@ -115,8 +128,10 @@ func draw(events []timeline.Event, lanes []string, focus string) (cells []cell) 
 	for i, e := range events {
 		first[e.Step], last[e.Step] = cmp.Or(first[e.Step], i+1), i+1
 	}
-	for _, party := range []string{timeline.Broker, timeline.Database, timeline.Service} {
-		first[party], last[party] = 1, len(events)
+	for _, party := range lanes {
+		if isPlace(party) {
+			first[party], last[party] = 1, len(events)
+		}
 	}
 	busy, number := map[string]bool{}, map[string]int{"": -1} // generated messages have other names in each run
 	for i, e := range events {
@@ -174,7 +189,7 @@ func squares(counters timeline.Counters) (all []class) {
 
 // Who returns the lane on which the event happens.
 func (c cell) Who() string {
-	if c.From == timeline.Database {
+	if timeline.IsStore(c.From) {
 		return c.From
 	}
 	return c.Step

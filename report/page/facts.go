@@ -18,11 +18,23 @@ type fact struct{ Name, Code, Text string }
 func designs(sc *scenario.Scenario) (all []fact) {
 	for _, s := range sc.Steps {
 		name := sc.ConsumerOf(s).Design
-		f := fact{"Design", name, scenario.Designs()[name].Promise}
+		f := fact{"Consumer's design", name, scenario.Designs()[name].Promise}
 		if s.Command != nil {
 			f = fact{Name: "Program", Code: source.Shell(s.Command...)}
 		}
 		if s.Consumes() && !slices.Contains(all, f) {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// producers returns the designs of a lab's producers, except for the plain default.
+func producers(sc *scenario.Scenario) (all []fact) {
+	for _, s := range sc.Steps {
+		name := sc.ProducerOf(s).Design
+		f := fact{"Producer's design", name, scenario.Producers()[name].Promise}
+		if s.RoleName() == scenario.RoleProducer && name != scenario.DefaultProducer && !slices.Contains(all, f) {
 			all = append(all, f)
 		}
 	}

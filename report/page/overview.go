@@ -128,7 +128,7 @@ func harm(r *assert.Report) string {
 	}
 	counts := map[assert.Fate]int{}
 	for _, e := range r.Account {
-		counts[e.Fate]++
+		counts[fateOf(e)]++
 	}
 	var parts []string
 	for _, fate := range slices.Sorted(maps.Keys(counts)) {

@@ -28,7 +28,7 @@ type summary struct {
 	Badge            label
 	Score, Headline  string
 	Scenario, Lesson string
-	Design           string
+	Designs          []string
 	Notes            []string
 	Fates            []fate
 	MoreFates        int
@@ -87,9 +87,13 @@ func sameFault(runs []Run) bool {
 
 func designOf(r Run) string { return append(designs(&r.Lab.Scenario), fact{Code: r.Lab.ID})[0].Code }
 
+func producerOf(r Run) string {
+	return append(producers(&r.Lab.Scenario), fact{Code: scenario.DefaultProducer})[0].Code
+}
+
 // namesOf returns the simplest names that tell the runs apart.
 func namesOf(runs []Run) []string {
-	for _, name := range []func(Run) string{designOf, func(r Run) string { return r.Lab.ID + r.Lab.Changed.String() }} {
+	for _, name := range []func(Run) string{designOf, producerOf, func(r Run) string { return r.Lab.ID + r.Lab.Changed.String() }} {
 		if names := distinct(runs, name); names != nil {
 			return names
 		}
@@ -125,12 +129,14 @@ func summarize(r Run, name string, rows map[string]string) summary {
 		}
 	}
 	s.Score = fmt.Sprintf("%d of %s held on %s", held, plural(len(rep.Results), "assertion"), circumstances(r)[0].Text)
-	if all := designs(&l.Scenario); len(all) == 1 && all[0].Text != "" {
-		s.Design = "The consumer's design: " + all[0].Text
+	for _, all := range [][]fact{producers(&l.Scenario), designs(&l.Scenario)} {
+		if len(all) == 1 && all[0].Text != "" {
+			s.Designs = append(s.Designs, "The "+strings.ToLower(all[0].Name)+": "+all[0].Text)
+		}
 	}
 	s.Notes, _ = some(notes)
 	s.Fates, s.MoreFates = some(fates(rep))
-	s.Facts = slices.Concat(designs(&l.Scenario), settings(&l.Scenario), circumstances(r),
+	s.Facts = slices.Concat(producers(&l.Scenario), designs(&l.Scenario), settings(&l.Scenario), circumstances(r),
 		[]fact{{Name: "Run again", Code: "mqlab run " + source.Shell(r.labArguments()...) + l.Changed.String()}})
 	s.Files = []source.File{{Path: "The lab file " + path.Base(l.File.Path), Text: l.File.Text}}
 	if l.Expected.Text != "" {
@@ -152,11 +158,11 @@ func some[T any](all []T) (first []T, more int) {
 func fates(r *assert.Report) []fate {
 	var unusual, once []fate
 	for _, e := range r.Account {
-		f := fate{e.Key, label{string(e.Fate), odd}, plural(e.Rows, "row")}
+		f := fate{e.Key, label{string(fateOf(e)), odd}, plural(e.Rows, "row")}
 		if e.Effects > 0 {
 			f.Count += ", " + plural(e.Effects, "side effect")
 		}
-		switch e.Fate {
+		switch fateOf(e) {
 		case "":
 		case assert.Once:
 			f.Word.Class = good
@@ -169,6 +175,14 @@ func fates(r *assert.Report) []fate {
 		}
 	}
 	return append(unusual, once...)
+}
+
+// fateOf does not let a repair pass for a success.
+func fateOf(e assert.Entry) assert.Fate {
+	if e.Repaired {
+		return "lost, then repaired"
+	}
+	return e.Fate
 }
 
 func assertionOf(res assert.Result, rows map[string]string) assertion {

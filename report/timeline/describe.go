@@ -124,7 +124,7 @@ func rowPhrase(l scenario.Line) string {
 // The parties that steps talk to.
 const (
 	Broker   = "broker"
-	Database = "data store"
+	Database = "data" + storeSuffix
 	Service  = scenario.Sink
 	caller   = "caller" // the step that makes the requests of a test
 )

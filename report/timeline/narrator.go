@@ -91,7 +91,8 @@ func (n *narrator) line(e *Event, p *process, m evidence.Moment) {
 	e.Kind, e.Message, e.Place = l.Get("status"), n.name(id, l.Get("aggregateId")), fmt.Sprintf("%s:%d", m.File, m.Line)
 	e.Text, e.Tone = describe(l)
 	e.From, e.To = route(m.Step, e.Kind)
-	p.design(e, &n.lab.Scenario)
+	nameWork(e, &n.lab.Scenario, p.step)
+	nameStore(e, &n.lab.Scenario, p.step, l.Get("business_rows"))
 	p.over = p.over || e.Tone == Bad
 	if l.Prefix == scenario.Sink {
 		e.From = cmp.Or(n.receiver[id], Service)
