@@ -20,7 +20,7 @@ func Found(run *evidence.Run) *Report {
 		Spoiled:   slices.Concat(run.Altered, run.Unreadable()),
 		Finding:   f,
 	}
-	res := Result{Name: a.Name, Outcome: OutcomeOf(f), Want: a.Want.String()}
+	res := Result{Name: a.Name, Outcome: OutcomeOf(f), Want: a.Want.String(), ChecksDelivery: true}
 	switch {
 	case len(r.Spoiled) > 0:
 		res.Outcome, res.Reason = Inconclusive, r.Spoiled[0]

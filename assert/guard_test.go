@@ -211,7 +211,7 @@ func TestAccountUndecided(t *testing.T) {
 	run := loadRun(t, dir)
 	r := Judge(run, claim(t, run, "received: {count: {status: received}, in: [consumer-run2], want: 1}"))
 	want := "PASS received: 1\n" +
-		"INCONCLUSIVE account: order-1001 has no row, and the broker still holds 1 of 2 unacknowledged messages: cannot tell whether the message is lost\n" +
+		"INCONCLUSIVE delivery-check: order-1001 has no row, and the broker still holds 1 of 2 unacknowledged messages: cannot tell whether the message is lost\n" +
 		"RESULT: inconclusive: order-1001 has no row, and the broker still holds 1 of 2 unacknowledged messages: cannot tell whether the message is lost\n"
 	if got := textOf(t, r); got != want {
 		t.Errorf("got\n%s", got)
@@ -268,8 +268,8 @@ func TestForeignFolder(t *testing.T) {
 func TestForeignAccount(t *testing.T) {
 	for name, want := range map[string]string{
 		"consumer-crash": "RESULT: all assertions passed\n",
-		"no-dedupe":      "FAIL account: expected=even actual=doubled order-1001\n",
-		"ack-first":      "FAIL account: expected=even actual=lost order-1001\n",
+		"no-dedupe":      "FAIL delivery-check: expected=exactly-once actual=duplicated order-1001\n",
+		"ack-first":      "FAIL delivery-check: expected=exactly-once actual=lost order-1001\n",
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := copyRun(t, name)

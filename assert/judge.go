@@ -39,6 +39,8 @@ type Result struct {
 	// Proof has the first lines that decided an assertion that held. Counted is the number of all such lines.
 	Proof   []Evidence `json:"proof,omitempty"`
 	Counted int        `json:"counted,omitempty"`
+
+	ChecksDelivery bool `json:"-"` // see InWords
 }
 
 // Report is a judged run.
@@ -112,7 +114,7 @@ func Judge(run *evidence.Run, e *Expected) *Report {
 // result evaluates an assertion. For a spoiled run the result has a value but is inconclusive.
 func (j *judge) result(a Assertion, spoiled []string) Result {
 	m := measures()[slices.Index(measureNames(), a.Measure)]
-	res := Result{Name: a.Name, Line: a.Line, Want: a.Want.String(), Measured: m.says(a)}
+	res := Result{Name: a.Name, Line: a.Line, Want: a.Want.String(), Measured: m.says(a), ChecksDelivery: a.Measure == "account"}
 	f, err := m.find(j, a)
 	if err == nil {
 		res.Value = valueOf(f.value)
@@ -150,7 +152,7 @@ func (j *judge) implicitCheck(spoiled []string) (res Result, tell bool) {
 		return res, false
 	}
 	if left != "" {
-		return Result{Name: "account", Outcome: Skipped, Reason: left.Error()}, true
+		return Result{Name: "account", Outcome: Skipped, Reason: left.Error(), ChecksDelivery: true}, true
 	}
 	res = j.result(exactlyOnce(), nil)
 	return res, res.Outcome != Held

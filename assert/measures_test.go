@@ -176,7 +176,7 @@ func TestSeveralStates(t *testing.T) {
 func TestAccountAskedFor(t *testing.T) {
 	run := loadRun(t, "testdata/no-dedupe")
 	got := textOf(t, Judge(run, claim(t, run, "account: {account: keys, want: {doubled: [order-1001]}}")))
-	if want := "PASS account: doubled order-1001\nas predicted: order-1001 is done 2 times: its row was written by consumer-run1 and again by consumer-run2\nRESULT: all assertions passed\n"; got != want {
+	if want := "PASS delivery-check: duplicated order-1001\nas predicted: order-1001 is done 2 times: its row was written by consumer-run1 and again by consumer-run2\nRESULT: all assertions passed\n"; got != want {
 		t.Errorf("got\n%s", got)
 	}
 }

@@ -134,6 +134,7 @@ func (res Result) Difference() string {
 // text writes a result without its evidence. Each timeline is printed only once; told maps a
 // message to the assertion that printed its timeline.
 func (res Result) text(b *strings.Builder, told map[string]string) {
+	res = res.InWords()
 	switch res.Outcome {
 	case Held:
 		fmt.Fprintf(b, "PASS %s: %s\n", res.Name, res.Text)

@@ -145,7 +145,7 @@ func TestOrigin(t *testing.T) {
 		{brokers.Origin{Provider: "url", Version: "3.10.8", Adopted: true}, "url 3.10.8"},
 		{brokers.Origin{Provider: "url"}, "url"},
 		// A simulated broker's version is not shown.
-		{brokers.Origin{Provider: "embedded", Version: "3.10.8"}, "embedded (simulated)"},
+		{brokers.Origin{Provider: "embedded", Version: "3.10.8"}, "simulated"},
 	}
 	for _, tt := range tests {
 		if got := tt.o.String(); got != tt.want {

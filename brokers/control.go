@@ -47,11 +47,11 @@ type Origin struct {
 // Simulated reports whether the broker is mqlab's simulated broker.
 func (o Origin) Simulated() bool { return o.Provider == "embedded" }
 
-// String formats the origin for a report: "native 3.10.8" or "embedded (simulated)".
+// String formats the origin for people: "native 3.10.8" or "simulated".
 func (o Origin) String() string {
 	s := o.Provider
 	if o.Simulated() {
-		return s + " (simulated)"
+		return "simulated"
 	}
 	if o.Version != "" {
 		s += " " + o.Version

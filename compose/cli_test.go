@@ -28,7 +28,7 @@ func TestKeptBroker(t *testing.T) {
 		t.Errorf("status: %s", out)
 	}
 	m.Must(0, "broker", "logs", "rabbitmq")
-	if out, _ := m.Must(0, "run", "rabbitmq/basic"); !strings.Contains(out, "broker: embedded (simulated)") {
+	if out, _ := m.Must(0, "run", "rabbitmq/basic"); !strings.Contains(out, "broker: simulated") {
 		t.Errorf("a run did not adopt the kept broker: %s", out)
 	}
 	m.Must(0, "broker", "down", "rabbitmq")
@@ -78,10 +78,10 @@ func TestChoices(t *testing.T) {
 		code int
 		want string
 	}{
-		{[]string{"--broker", "simulated"}, 0, "broker: embedded"},
+		{[]string{"--broker", "simulated"}, 0, "broker: simulated"},
 		{[]string{"--broker", "rabbitmq=simulated", "--json", "-"}, 0, `"provider": "embedded"`},
-		{[]string{"--broker", "rabbitmq=embedded"}, 0, "broker: embedded"},
-		{[]string{"--broker", "native", "--broker", "rabbitmq=embedded"}, 0, "broker: embedded"},
+		{[]string{"--broker", "rabbitmq=embedded"}, 0, "broker: simulated"},
+		{[]string{"--broker", "native", "--broker", "rabbitmq=embedded"}, 0, "broker: simulated"},
 		{[]string{"--broker", "nats=embedded"}, clitest.ExitUsage, "no provider is named"},
 		{[]string{"--broker", m.Up("kafka").String()}, clitest.ExitUsage, "the address is for kafka, but no kafka lab is selected"},
 		{[]string{"--broker", "rabbitmq=nonsense"}, clitest.ExitUsage, `no provider is named "nonsense"`},
@@ -92,7 +92,7 @@ func TestChoices(t *testing.T) {
 		}
 	}
 	m.Env = append(m.Env, "MQLAB_BROKER=embedded")
-	if out, _ := m.Must(0, "run", "rabbitmq/basic"); !strings.Contains(out, "broker: embedded") {
+	if out, _ := m.Must(0, "run", "rabbitmq/basic"); !strings.Contains(out, "broker: simulated") {
 		t.Errorf("MQLAB_BROKER=embedded: %s", out)
 	}
 }

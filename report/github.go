@@ -42,7 +42,7 @@ func (d *Document) Annotations(root, workflow string) []string {
 		if harmless := r.Outcome == assert.Held || r.Outcome == assert.Skipped; harmless || r.Test != "" {
 			continue
 		}
-		title := fmt.Sprintf("%s: %s", l.name, r.Outcome)
+		title := fmt.Sprintf("%s: %s", l.name, r.Outcome.Word())
 		if u := d.unstable(l.name); u != "" {
 			title = fmt.Sprintf("%s is unstable: %s", l.name, u)
 		}
@@ -100,6 +100,7 @@ func (r *Run) annotation() (file string, line int, text string) {
 	for _, res := range r.Report.Results {
 		if res.Outcome == r.Outcome {
 			line = res.Line
+			res = res.InWords()
 			lines = append([]string{res.Name + ": " + cmp.Or(res.Reason, res.Difference())}, lines...)
 			break
 		}
@@ -181,7 +182,7 @@ func (d *Document) Summary(w io.Writer) error {
 	b.WriteString("\n| lab | outcome | broker | details |\n|---|---|---|---|\n")
 	for _, l := range d.labs() {
 		r := l.worst()
-		outcome := string(r.Outcome)
+		outcome := r.Outcome.Word()
 		if u := d.unstable(l.name); u != "" {
 			outcome = "**unstable**: " + u
 		} else if len(l.runs) > 1 {

@@ -60,7 +60,7 @@ type Unstable struct {
 }
 
 func (u Unstable) String() string {
-	return fmt.Sprintf("%d held, %d violated, %d inconclusive", u.Held, u.Violated, u.Inconclusive)
+	return fmt.Sprintf("%d passed, %d failed, %d inconclusive", u.Held, u.Violated, u.Inconclusive)
 }
 
 // New returns a document for the runs and detects unstable labs.

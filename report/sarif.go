@@ -58,7 +58,7 @@ func (log *sarifLog) noteDoubt(o assert.Outcome, text string) {
 func (log *sarifLog) addLab(r *Run) {
 	file, line, text := r.annotation()
 	if r.Outcome == assert.Violated {
-		log.add(r.name(), "the lab is violated", "error", text, moment.Frame{File: file, Line: line})
+		log.add(r.name(), "the lab has failed", "error", text, moment.Frame{File: file, Line: line})
 	}
 	log.noteDoubt(r.Outcome, r.name()+": "+text)
 }

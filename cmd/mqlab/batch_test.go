@@ -42,7 +42,7 @@ func TestBrokerDiesInBatch(t *testing.T) {
 				}
 			}
 			c.Wait() //nolint:errcheck // the output is checked below
-			if held := strings.Count(out.String(), "HELD "+name+"/basic"); held < 5 {
+			if held := strings.Count(out.String(), "PASS "+name+"/basic"); held < 5 {
 				t.Errorf("%d of 6 runs held\n%s", held, out)
 			}
 			m.cli().AwaitExit()
@@ -57,7 +57,7 @@ func TestProductMissing(t *testing.T) {
 	m.env = append(m.env, "KAFKA_HOME="+m.dir)
 	args := []string{"run", "kafka/basic", "rabbitmq/basic", "--broker", "kafka=native", "--broker", "rabbitmq=embedded"}
 	out, stderr := m.must(exit.Environment, args...)
-	if !strings.Contains(out, "HELD rabbitmq/basic") || !strings.Contains(out, "1 held, 0 violated, 0 inconclusive, 1 without a verdict") || !strings.Contains(stderr, "kafka/basic #1: not available: ") {
+	if !strings.Contains(out, "PASS rabbitmq/basic") || !strings.Contains(out, "1 passed, 0 failed, 0 inconclusive, 1 without a verdict") || !strings.Contains(stderr, "kafka/basic #1: not available: ") {
 		t.Errorf("%s%s", out, stderr)
 	}
 	out, _ = m.must(exit.Environment, append(args, "--json", "-")...)
@@ -162,7 +162,7 @@ func TestUnstable(t *testing.T) {
 	if err := a.conclude(rounds, runFlags{}); exit.Code(err) != exit.Violated {
 		t.Errorf("exit %d", exit.Code(err))
 	}
-	if want := "NOT HELD x/y #2: 1 assertion(s) FAILED  runs/2\nUNSTABLE x/y: 2 held, 1 violated, 0 inconclusive\nRESULT: 3 run(s): "; !strings.HasPrefix(out.String(), want) {
+	if want := "FAIL x/y #2: 1 assertion(s) FAILED  runs/2\nUNSTABLE x/y: 2 passed, 1 failed, 0 inconclusive\nRESULT: 3 run(s): "; !strings.HasPrefix(out.String(), want) {
 		t.Errorf("%s", &out)
 	}
 }

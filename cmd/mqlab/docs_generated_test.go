@@ -13,7 +13,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
 
-	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/scenario"
@@ -120,22 +119,7 @@ func cataloguePage(t *testing.T) string {
 		if len(brokersOf[name]) == len(products.All()) {
 			brokers = "all"
 		}
-		page += fmt.Sprintf("| `%s` | %s | %s | %s |\n", name, brokers, example[name].Scenario.Summary, expectedOrders(t, example[name]))
+		page += fmt.Sprintf("| `%s` | %s | %s | %s |\n", name, brokers, example[name].Scenario.Summary, orPanic(read(example[name])).Prediction())
 	}
 	return page
-}
-
-// expectedOrders describes the result that a lab expects from the delivery check.
-func expectedOrders(t *testing.T, l *scenario.Lab) string {
-	t.Helper()
-	e, err := read(l)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, a := range e.Assertions {
-		if b, ok := a.Want.Value.(assert.Balance); ok && b.String() != (assert.Balance{}).String() {
-			return strings.NewReplacer("doubled", "duplicated", ",order", ", order").Replace(b.String())
-		}
-	}
-	return "exactly once"
 }

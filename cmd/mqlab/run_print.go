@@ -15,7 +15,7 @@ import (
 	"github.com/mqlab/mqlab/scenario/source"
 )
 
-// print writes a result. With several jobs, a run that held gets a single line.
+// print writes a result. With several jobs, a run that passed gets a single line.
 func (a *app) print(r *result, jobs int, f runFlags) {
 	name := r.lab.ID
 	if jobs > 1 {
@@ -32,7 +32,7 @@ func (a *app) print(r *result, jobs int, f runFlags) {
 	case r.skip != "":
 		fmt.Fprintf(&b, "SKIP %s: %s\n", name, r.skip)
 	case jobs > 1 && r.code == exit.Held:
-		fmt.Fprintf(&b, "HELD %s  broker: %s  %s  %s\n", name, r.origin, r.took.Round(time.Millisecond), filepath.ToSlash(r.dir))
+		fmt.Fprintf(&b, "PASS %s  broker: %s  %s  %s\n", name, r.origin, r.took.Round(time.Millisecond), filepath.ToSlash(r.dir))
 	default:
 		fmt.Fprintf(&b, "%s%s  broker: %s  run: %s\n", name, r.lab.Changed, r.origin, filepath.ToSlash(r.dir))
 		a.verdict(&b, r.report, f.evidence) //nolint:errcheck // writes to a buffer cannot fail
@@ -90,7 +90,7 @@ func (a *app) conclude(results []*result, f runFlags) error {
 		for _, u := range d.Unstable {
 			fmt.Fprintf(w, "UNSTABLE %s: %s\n", u.Lab, u) //nolint:errcheck // as in print
 		}
-		fmt.Fprintf(w, "RESULT: %d run(s): %d held, %d violated, %d inconclusive, %d without a verdict, %d skipped\n", //nolint:errcheck // as in print
+		fmt.Fprintf(w, "RESULT: %d run(s): %d passed, %d failed, %d inconclusive, %d without a verdict, %d skipped\n", //nolint:errcheck // as in print
 			len(results), counts[exit.Held], counts[exit.Violated], counts[exit.Inconclusive],
 			len(results)-skipped-counts[exit.Held]-counts[exit.Violated]-counts[exit.Inconclusive], skipped)
 	}
@@ -100,7 +100,7 @@ func (a *app) conclude(results []*result, f runFlags) error {
 	return exit.With(total, nil)
 }
 
-// failure summarises why a lab did not hold, because the full report may have scrolled away.
+// failure summarises why a lab did not pass, because the full report may have scrolled away.
 func (r *result) failure() string {
 	what := ""
 	if r.err != nil {
@@ -108,7 +108,7 @@ func (r *result) failure() string {
 	} else {
 		what = r.report.Sum()
 	}
-	return strings.TrimSpace(fmt.Sprintf("NOT HELD %s #%d: %s  %s", r.lab.ID, r.round, what, filepath.ToSlash(r.dir)))
+	return strings.TrimSpace(fmt.Sprintf("%s %s #%d: %s  %s", r.run().Outcome.Word(), r.lab.ID, r.round, what, filepath.ToSlash(r.dir)))
 }
 
 // run converts the result for the reports.

@@ -24,7 +24,7 @@ func TestRealEngineActs(t *testing.T) {
 	m := withEngine(t)
 	copyLabs(m)
 	out, stderr := m.Must(0, "run", "*/*", "--labs", "mine", "--broker", "container", "--parallel", "3")
-	if !strings.Contains(out, "5 held, 0 violated, 0 inconclusive, 0 without a verdict, 0 skipped") {
+	if !strings.Contains(out, "5 passed, 0 failed, 0 inconclusive, 0 without a verdict, 0 skipped") {
 		t.Errorf("%s%s", out, stderr)
 	}
 	checkEngineEmpty(m)

@@ -100,7 +100,7 @@ func TestNoEngine(t *testing.T) {
 			}
 			// Without Java, the only fallback is the simulated broker.
 			m = m.With(t, "PATH="+t.TempDir(), "JAVA_HOME=")
-			if out, stderr := m.Must(0, "run", "kafka/basic"); !strings.Contains(out, "embedded (simulated)") || !strings.Contains(stderr, "container is not available: ") {
+			if out, stderr := m.Must(0, "run", "kafka/basic"); !strings.Contains(out, "broker: simulated") || !strings.Contains(stderr, "container is not available: ") {
 				t.Errorf("auto: %s%s", out, stderr)
 			}
 		})

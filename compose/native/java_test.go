@@ -57,7 +57,7 @@ func TestNoJava(t *testing.T) {
 			if _, stderr := m.Must(clitest.ExitEnvironment, "run", "kafka/basic", "--broker", "native"); !strings.Contains(stderr, c.want) {
 				t.Errorf("want %q:\n%s", c.want, stderr)
 			}
-			if out, stderr := m.Must(0, "run", "kafka/basic"); !strings.Contains(out, "embedded (simulated)") || !strings.Contains(stderr, c.want) {
+			if out, stderr := m.Must(0, "run", "kafka/basic"); !strings.Contains(out, "broker: simulated") || !strings.Contains(stderr, c.want) {
 				t.Errorf("auto: %s%s", out, stderr)
 			}
 			if out, _ := m.Must(0, "doctor"); !strings.Contains(out, c.want) {

@@ -121,14 +121,14 @@ func summarize(r Run, name string, rows map[string]string) summary {
 	}
 	held, notes := 0, slices.Concat(rep.Plain[min(1, len(rep.Plain)):], rep.Spoiled)
 	for _, res := range rep.Results {
-		s.Assertions = append(s.Assertions, assertionOf(res, rows))
+		s.Assertions = append(s.Assertions, assertionOf(res.InWords(), rows))
 		if res.Outcome == assert.Held {
 			held++
 		} else if res.Outcome != assert.Violated && !slices.Contains(notes, res.Reason) {
 			notes = append(notes, res.Reason)
 		}
 	}
-	s.Score = fmt.Sprintf("%d of %s held on %s", held, plural(len(rep.Results), "assertion"), circumstances(r)[0].Text)
+	s.Score = fmt.Sprintf("%d of %s passed on %s", held, plural(len(rep.Results), "assertion"), circumstances(r)[0].Text)
 	for _, all := range [][]fact{producers(&l.Scenario), designs(&l.Scenario)} {
 		if len(all) == 1 && all[0].Text != "" {
 			s.Designs = append(s.Designs, "The "+strings.ToLower(all[0].Name)+": "+all[0].Text)
@@ -189,12 +189,6 @@ func assertionOf(res assert.Result, rows map[string]string) assertion {
 	lines, _ := some(slices.Concat(res.Proof, res.Evidence))
 	a := assertion{Badge: badge(res.Outcome, "PASS", "FAIL"), More: res.Counted + len(res.Evidence) - len(lines),
 		Result: assert.Result{Name: res.Name, Value: assert.Value{Text: res.Text}, Want: res.Want, Measured: res.Measured, Reason: res.Reason, Why: res.Why}}
-	if res.Balance != nil { // the text report keeps its released words
-		plain := func(s string) string {
-			return cmp.Or(map[string]string{"even": "every message once", "account": "delivery check"}[s], strings.Replace(s, "doubled ", "duplicated ", 1))
-		}
-		a.Name, a.Text, a.Want = plain(a.Name), plain(a.Text), plain(a.Want)
-	}
 	for _, v := range lines {
 		place := fmt.Sprintf("%s:%d", v.File, v.Line)
 		a.Lines = append(a.Lines, logLine{place, cmp.Or(v.Brief, v.Text), rows[place]})

@@ -30,8 +30,8 @@ func Meanings() []struct {
 		Code int
 		Text string
 	}{
-		{Held, "every assertion held; SAFE, or PASSED with only the omissions that flags have chosen"},
-		{Violated, "an assertion was violated; NOT SAFE"},
+		{Held, "every assertion passed; SAFE, or PASSED with only the omissions that flags have chosen"},
+		{Violated, "an assertion failed; NOT SAFE"},
 		{Usage, "invalid usage or an invalid lab file"},
 		{Environment, "environment error, such as no broker or an unwritable folder"},
 		{Inconclusive, "inconclusive: nothing was proved, or every selected lab was skipped; any other PASSED"},
