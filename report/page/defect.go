@@ -35,13 +35,14 @@ type codeLine struct {
 	Number int
 	Text   string
 	Marked bool
+	Guilty bool // the line to look at first
 }
 
 func defectsOf(d *report.Document) (all []defect) {
 	for _, found := range d.Defects(d.Test.Name) {
 		shown := defect{
 			Word: label{found.Word(), odd}, Title: capital(found.Title), Text: strings.Join(found.Body(), "\n"),
-			Rows: stepRows(found.Story), Excerpts: excerptsOf(found.Code()), Diff: found.Diff, DiffTitle: found.DiffTitle(),
+			Rows: stepRows(found.Story), Excerpts: excerptsOf(found.Code(), found.Place), Diff: found.Diff, DiffTitle: found.DiffTitle(),
 		}
 		if found.Fails() {
 			shown.Word.Class = bad
@@ -75,8 +76,8 @@ func stepRows(s *report.Story) (rows []stepRow) {
 	return rows
 }
 
-// excerptsOf returns the code around some lines. Excerpts that touch each other become one.
-func excerptsOf(frames []moment.Frame) (all []excerpt) {
+// excerptsOf returns the code around some lines. Excerpts that touch each other become one. guilty may be nil.
+func excerptsOf(frames []moment.Frame, guilty *moment.Frame) (all []excerpt) {
 	frames = slices.Clone(frames)
 	slices.SortStableFunc(frames, func(a, b moment.Frame) int { return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line) })
 	end := 0 // the last line of the latest excerpt
@@ -90,8 +91,8 @@ func excerptsOf(frames []moment.Frame) (all []excerpt) {
 		}
 		e := &all[len(all)-1]
 		for ; end+1 < f.First+len(f.Code); end++ {
-			marked := slices.ContainsFunc(frames, func(o moment.Frame) bool { return o.File == f.File && o.Line == end+1 })
-			e.Lines = append(e.Lines, codeLine{Number: end + 1, Text: f.Code[end+1-f.First], Marked: marked})
+			here := func(o moment.Frame) bool { return o.File == f.File && o.Line == end+1 }
+			e.Lines = append(e.Lines, codeLine{end + 1, f.Code[end+1-f.First], slices.ContainsFunc(frames, here), guilty != nil && here(*guilty)})
 		}
 	}
 	return all

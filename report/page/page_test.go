@@ -9,6 +9,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/internal/short"
+	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/scenario"
 )
 
@@ -61,6 +62,19 @@ func TestTextStaysText(t *testing.T) {
 	}
 	if want := `&lt;img src=x&gt;\u001b\u202e\u2066\u200f0`; !strings.Contains(html, want) {
 		t.Errorf("the page lacks %s", want)
+	}
+}
+
+func TestOnlyOneLineIsGuilty(t *testing.T) {
+	code := []string{"mark()", "pay()", "ack()"}
+	frames := []moment.Frame{{File: "a.py", Line: 1, First: 1, Code: code}, {File: "a.py", Line: 3, First: 1, Code: code}}
+	var b strings.Builder
+	p := Page{Test: &test{Defects: []defect{{Excerpts: excerptsOf(frames, &frames[1])}}}}
+	if err := p.HTML(&b); err != nil {
+		t.Fatal(err)
+	}
+	if html := b.String(); strings.Count(html, `class="guilty"`) != 1 || !strings.Contains(html, "&gt; 3</small><mark>ack()") {
+		t.Error(html)
 	}
 }
 
