@@ -1,10 +1,14 @@
 package scenario
 
 import (
+	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
+	"path/filepath"
+	"reflect"
 	"slices"
 
 	"github.com/mqlab/mqlab/internal/message"
@@ -48,15 +52,29 @@ func (c *Catalogue) fixtures(l *Lab) error {
 			}
 			e, err := ReadEnvelope(body)
 			if err != nil {
-				return l.errorAt(at, fmt.Sprintf("the fixture %s.json is not a message: %v", name, err))
+				return c.fixtureError(name, body, err)
 			}
 			if id := e.Payload.OrderID; id != nil && *id != e.AggregateID {
-				return l.errorAt(at, fmt.Sprintf("the fixture %s.json has aggregateId %q and payload.orderId %q: they must be equal", name, e.AggregateID, *id))
+				return c.fixtureError(name, body, fmt.Errorf("it has aggregateId %q and payload.orderId %q: they must be equal", e.AggregateID, *id))
 			}
 			l.Fixtures[name] = Fixture{Name: name, Body: body, Envelope: e}
 		}
 	}
 	return nil
+}
+
+// fixtureError places a mistake in the file of a fixture. Only a user's fixture can have one.
+func (c *Catalogue) fixtureError(name string, body []byte, err error) error {
+	end, why := int64(1), err.Error() // the decoder counts the bytes up to the end of the mistake
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		end, why = syntax.Offset, "invalid JSON: "+syntax.Error()
+	}
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		kinds := map[reflect.Kind]string{reflect.Int: "a whole number", reflect.Float64: "a number", reflect.String: "a string", reflect.Struct: "an object"}
+		end, why = wrong.Offset, fmt.Sprintf("%s must be %s, but found %s", cmp.Or(wrong.Field, "the file"), kinds[wrong.Type.Kind()], wrong.Value)
+	}
+	f := source.File{Path: filepath.Join(filepath.Dir(c.labsDir), "messages", name+".json"), Text: string(body)}
+	return f.ErrorAt(f.PlaceAt(int(end)-1), "the fixture is not a message: "+why)
 }
 
 func (c *Catalogue) fixture(name string) ([]byte, error) {

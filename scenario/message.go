@@ -63,9 +63,8 @@ const maxCents = 1 << 53
 // Order validates the payload. All fields are required, and the amount must be a non-negative,
 // whole number of cents.
 func (p Payload) Order() (Order, error) {
-	incomplete := p.OrderID == nil || p.CustomerID == nil || p.Amount == nil || p.Currency == nil
-	if incomplete {
-		return Order{}, fmt.Errorf("%w: a required field is missing", ErrInvalidOrder)
+	if i := slices.Index([]bool{p.OrderID == nil, p.CustomerID == nil, p.Amount == nil, p.Currency == nil}, true); i >= 0 {
+		return Order{}, fmt.Errorf("%w: a required field is missing: payload.%s", ErrInvalidOrder, []string{"orderId", "customerId", "amount", "currency"}[i])
 	}
 	cents := math.Round(*p.Amount * 100)
 	badAmount := *p.Amount < 0 || math.Abs(*p.Amount*100-cents) > 1e-6 || cents > maxCents

@@ -41,6 +41,19 @@ func find(c *scenario.Catalogue, names []string) ([]*scenario.Lab, error) {
 	return found, source.Join(errs...)
 }
 
+// warnOfEncoding names each file that is not UTF-8. Such labs still run, because only their prose suffers.
+func (a *app) warnOfEncoding(found []*scenario.Lab) {
+	told := map[string]bool{}
+	for _, l := range found {
+		for _, f := range []source.File{l.File, l.Expected} {
+			if !told[f.Path] {
+				a.Mention(f.Garbled())
+			}
+			told[f.Path] = true
+		}
+	}
+}
+
 // isFilePath reports whether name is an existing file, or looks like the path of a missing file.
 func isFilePath(name string) bool {
 	if st, err := os.Stat(name); err == nil {

@@ -26,6 +26,7 @@ func (a *app) checkCommand() *cobra.Command {
 				}
 				found, err := a.toCheck(name)
 				errs = append(errs, err)
+				a.warnOfEncoding(found)
 				for _, l := range found {
 					n++
 					_, err := read(l)

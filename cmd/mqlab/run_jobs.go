@@ -50,6 +50,7 @@ func (a *app) jobs(names []string, f runFlags) ([]job, error) {
 	if err != nil {
 		return nil, exit.Usagef("%w", err)
 	}
+	a.warnOfEncoding(found)
 	var jobs []job
 	var errs []error
 	for _, l := range found {

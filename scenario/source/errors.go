@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 // maxMistakes limits the errors reported per file.
@@ -44,6 +45,25 @@ func (f File) ErrorAt(at Place, message string) *FileError {
 	}
 	e.Excerpt = f.excerpt(at)
 	return e
+}
+
+// PlaceAt returns the position of a byte of the text.
+func (f File) PlaceAt(offset int) Place {
+	before := f.Text[:min(max(0, offset), len(f.Text))]
+	return Place{1 + strings.Count(before, "\n"), 1 + utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:])}
+}
+
+// Garbled returns an error for the first byte that is not UTF-8, or nil.
+func (f File) Garbled() error {
+	if f.origin != nil {
+		f = File{Path: f.Path, Text: f.origin.text}
+	}
+	for i, r := range f.Text {
+		if r == utf8.RuneError && !strings.HasPrefix(f.Text[i:], string(utf8.RuneError)) {
+			return &FileError{File: f.Path, Place: f.PlaceAt(i), Message: "this text is not UTF-8, and will be garbled: save the file as UTF-8"}
+		}
+	}
+	return nil
 }
 
 // excerpt shows the line, cut to a readable length, with a caret under the column.
