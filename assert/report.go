@@ -28,6 +28,9 @@ func (r *Report) Text(w io.Writer) error {
 			fmt.Fprintf(&b, "PASS  %s\n", source.Printable(f.Fault+": "+f.Sentence(), ' '))
 			continue
 		}
+		if i > 0 && slices.Contains(r.Spoiled, res.Reason) {
+			res.Reason = "for the same reason"
+		}
 		res.text(&b, told)
 		if i == 0 {
 			some(&b, 1, "also: ", r.Spoiled[min(1, len(r.Spoiled)):], shownLines-1) // the result already shows the first reason

@@ -33,10 +33,13 @@ func (a *app) showCommand() *cobra.Command {
 		Args: cobra.MinimumNArgs(1), ValidArgsFunction: a.labsAndRuns}
 	c.Flags().StringVar(&html, "html", "", "write the runs or the test to `FILE` as a web page; - is standard output")
 	c.Flags().BoolVar(&evidence, "evidence", false, evidenceHelp)
-	c.Flags().StringVar(&twin, "twin", "", "compare with the most similar lab that has the opposite outcome; --twin=`LAB` selects another lab")
+	c.Flags().StringVar(&twin, "twin", "", "compare with the most similar lab that has the opposite outcome; --twin `LAB` selects another lab")
 	c.Flags().Lookup("twin").NoOptDefVal = nearestTwin
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		screen, _ := a.Screen()
+		if twin == nearestTwin && len(args) == 2 { // --twin LAB, without the equals sign
+			args, twin = args[:1], args[1]
+		}
 		switch {
 		case html != "" && twin != "":
 			return exit.Usagef("--twin compares plans and cannot be combined with --html; use mqlab run LAB LAB --html FILE")
@@ -51,22 +54,26 @@ func (a *app) showCommand() *cobra.Command {
 		case isFolder(args[0]):
 			return a.showRun(screen, args[0], evidence)
 		}
-		c, err := a.catalogue()
-		if err != nil {
-			return exit.Usagef("%w", err)
-		}
-		found, err := find(c, args)
-		if err != nil {
-			return exit.Usagef("%w", err)
-		}
-		for _, l := range found {
-			if err := a.showLab(screen, c, l, twin); err != nil {
-				return err
-			}
-		}
-		return nil
+		return a.showLabs(screen, args[0], twin)
 	}
 	return c
+}
+
+func (a *app) showLabs(screen timeline.Screen, glob, twin string) error {
+	c, err := a.catalogue()
+	if err != nil {
+		return exit.Usagef("%w", err)
+	}
+	found, err := find(c, []string{glob})
+	if err != nil {
+		return exit.Usagef("%w", err)
+	}
+	for _, l := range found {
+		if err := a.showLab(screen, c, l, twin); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // showsAsHistory reports whether a path leads to a history that can be judged again.
@@ -80,11 +87,7 @@ func showsAsHistory(path string) bool {
 
 func (a *app) showLab(screen timeline.Screen, c *scenario.Catalogue, l *scenario.Lab, twin string) error {
 	if twin != "" {
-		other, err := twinOf(c, l, twin)
-		if err != nil {
-			return err
-		}
-		return timeline.Twins(a.Out, screen, l, other)
+		return a.showTwins(screen, c, l, twin)
 	}
 	if err := timeline.Plan(a.Out, screen, l); err != nil {
 		return err
@@ -92,6 +95,22 @@ func (a *app) showLab(screen timeline.Screen, c *scenario.Catalogue, l *scenario
 	fmt.Fprintf(a.Out, "\n# %s\n%s\n# %s\n%s", l.File.Title(), l.File.Text, l.Expected.Title(), l.Expected.Text) //nolint:errcheck // a.Out records the error
 	_, err := read(l)
 	return err
+}
+
+func (a *app) showTwins(screen timeline.Screen, c *scenario.Catalogue, l *scenario.Lab, twin string) error {
+	other, err := twinOf(c, l, twin)
+	if err != nil {
+		return err
+	}
+	var outcomes [2]string
+	for i, each := range []*scenario.Lab{l, other} {
+		e, err := read(each)
+		if err != nil {
+			return err
+		}
+		outcomes[i] = e.Prediction()
+	}
+	return timeline.Twins(a.Out, screen, l, other, outcomes)
 }
 
 func twinOf(c *scenario.Catalogue, l *scenario.Lab, name string) (*scenario.Lab, error) {

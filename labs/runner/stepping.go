@@ -131,9 +131,18 @@ func (x *execution) stepEnded(ctx context.Context, s *stepRun, e exit) {
 	}
 	x.wasCut(ctx, s, "ended before its connections were cut")
 	if why := s.unplanned(e); why != "" && !x.ending {
-		x.ev.Spoil("%s", why)
+		x.ev.Spoil("%s%s", why, x.setupHint(s))
 		x.end(syscall.SIGKILL)
 	}
+}
+
+// setupHint names the remedy if a step misses the destination that no step has created.
+func (x *execution) setupHint(s *stepRun) string {
+	hasSetup := slices.ContainsFunc(x.sc.Steps, func(s scenario.Step) bool { return s.RoleName() == scenario.RoleSetup })
+	if hasSetup || s.last("failed").Get("errorType") != "not_found" {
+		return ""
+	}
+	return "; begin the steps with {name: setup}, which creates the destination"
 }
 
 // lose aborts the run with an error, for example when the evidence cannot be saved.

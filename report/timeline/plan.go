@@ -14,17 +14,17 @@ import (
 )
 
 // Plan draws a lab before it runs.
-func Plan(w io.Writer, s Screen, l *scenario.Lab) error { return draw(w, s, l, nil) }
+func Plan(w io.Writer, s Screen, l *scenario.Lab) error { return draw(w, s, l, nil, "") }
 
-// Twins draws the plans of two labs and marks the lines that differ.
-func Twins(w io.Writer, s Screen, a, b *scenario.Lab) error {
-	if err := draw(w, s, a, lines(b)); err != nil {
+// Twins draws the plans of two labs and marks the lines that differ. Each plan ends with its predicted outcome.
+func Twins(w io.Writer, s Screen, a, b *scenario.Lab, outcomes [2]string) error {
+	if err := draw(w, s, a, lines(b), outcomes[0]); err != nil {
 		return err
 	}
 	if _, err := fmt.Fprintln(w); err != nil {
 		return err
 	}
-	return draw(w, s, b, lines(a))
+	return draw(w, s, b, lines(a), outcomes[1])
 }
 
 // maxTwin exceeds the number of lines in which twins can differ.
@@ -70,7 +70,7 @@ func different(a, b []string) (n int) {
 }
 
 // draw writes a plan and marks the lines that twin lacks.
-func draw(w io.Writer, s Screen, l *scenario.Lab, twin []string) error {
+func draw(w io.Writer, s Screen, l *scenario.Lab, twin []string, outcome string) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s\n\n", l.ID, source.Printable(l.Scenario.Summary, ' '))
 	for _, line := range lines(l) {
@@ -79,6 +79,9 @@ func draw(w io.Writer, s Screen, l *scenario.Lab, twin []string) error {
 			mark, colour = "> ", Odd
 		}
 		b.WriteString(s.paint(colour, strings.TrimRight(fit(mark+line, s.Width), " ")) + "\n")
+	}
+	if outcome != "" {
+		fmt.Fprintf(&b, "\n  Predicted outcome: %s\n", source.Printable(outcome, ' '))
 	}
 	if _, err := io.WriteString(w, b.String()); err != nil {
 		return fmt.Errorf("draw the plan: %w", err)

@@ -102,7 +102,7 @@ func TestTwins(t *testing.T) {
 		t.Errorf("the twin is %s", twin.ID)
 	}
 	var b bytes.Buffer
-	if err := timeline.Twins(&b, timeline.Screen{Width: 99}, right, wrong); err != nil {
+	if err := timeline.Twins(&b, timeline.Screen{Width: 99}, right, wrong, [2]string{}); err != nil {
 		t.Fatal(err)
 	}
 	if text := b.String(); !strings.Contains(text, "\n> consumer-run1  consumes as transactional-dedupe\n") || !strings.Contains(text, "\n  inspect-db     reads the rows\n") {
