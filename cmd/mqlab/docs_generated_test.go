@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,8 +12,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
 
+	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/scenario"
 )
 
@@ -88,9 +89,7 @@ const catalogueHead = `# The catalogue
 A lab with a correct design shows that no order is lost or duplicated. A lab with a wrong design passes when the defect appears,
 because its expected file demands the loss or the duplicate. The last column is the expected result of the
 [delivery check](write-a-lab.md#the-delivery-check). [Run labs](run-labs.md) has the commands.
-
-| lab | brokers | scenario | orders |
-|---|---|---|---|
+Each lab of the course builds on the one before. A broker with a star must be [real](brokers.md#real-or-simulated).
 `
 
 // cataloguePage lists the built-in labs. Labs with the same name share a row.
@@ -111,15 +110,27 @@ func cataloguePage(t *testing.T) string {
 			t.Fatal(err)
 		}
 		name := strings.TrimPrefix(id, l.Product+"/")
-		brokersOf[name], example[name] = append(brokersOf[name], l.Product), l
+		brokersOf[name], example[name] = append(brokersOf[name], l.Product+starIfReal(l)), l
 	}
 	page := catalogueHead
-	for _, name := range slices.Sorted(maps.Keys(example)) {
-		brokers := strings.Join(brokersOf[name], ", ")
-		if len(brokersOf[name]) == len(products.All()) {
-			brokers = "all"
+	for _, topic := range labs.Topics() {
+		page += "\n## " + topic.Title + "\n\n| lab | brokers | scenario | orders |\n|---|---|---|---|\n"
+		for _, name := range topic.Labs {
+			on := strings.Join(brokersOf[name], ", ")
+			if len(brokersOf[name]) == len(products.All()) && !strings.Contains(on, "*") {
+				on = "all"
+			}
+			page += fmt.Sprintf("| `%s` | %s | %s | %s |\n", name, on, example[name].Scenario.Summary, orPanic(read(example[name])).Prediction())
 		}
-		page += fmt.Sprintf("| `%s` | %s | %s | %s |\n", name, brokers, example[name].Scenario.Summary, orPanic(read(example[name])).Prediction())
 	}
 	return page
+}
+
+// starIfReal marks a lab that the simulated broker skips.
+func starIfReal(l *scenario.Lab) string {
+	lacks := func(need brokers.Capability) bool { return slices.Contains(brought(l.Product).Lacks, need) }
+	if slices.ContainsFunc(l.Needs(orPanic(products.DriverOf(l.Product))), lacks) {
+		return `\*`
+	}
+	return ""
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/report/page"
 )
 
@@ -49,6 +50,9 @@ func (a *app) writeLabs(entries []page.Entry, format console.Format, file string
 		return fmt.Errorf("%s has no timeline, because no lab has run", file)
 	case format == console.HTML && fits:
 		return a.writeTimelines(entries, file, "")
+	}
+	for i, e := range entries {
+		entries[i].Topic, entries[i].Rank = labs.Place(e.Lab.Name)
 	}
 	return a.writeOverview(entries, page.OfLabs, format, file)
 }

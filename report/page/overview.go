@@ -17,6 +17,8 @@ type Entry struct {
 	Report      *assert.Report
 	Skip, Error string
 	Dir         string // the run folder, if there is a Report
+	Topic       string // the heading above the lab in an index
+	Rank        int    // orders an index
 	Link        string // the URL of the run's own page, if any
 }
 
@@ -62,12 +64,18 @@ func OfLabs(entries []Entry, surroundings []string) *Page {
 		capital(tally(entries)) + ".",
 		"PASS means that a run went as its lab predicts. A lab about a wrong design predicts a lost or duplicated message.",
 	}}
-	var rows []overviewRow
-	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		rows = append(rows, labRow(name, byName[name], o.Columns))
+	byRank := func(a, b string) int { return cmp.Or(byName[a][0].Rank-byName[b][0].Rank, cmp.Compare(a, b)) }
+	for _, name := range slices.SortedFunc(maps.Keys(byName), byRank) {
+		if topic := byName[name][0].Topic; o.Groups == nil || o.Groups[len(o.Groups)-1].Title != topic {
+			o.Groups = append(o.Groups, group{Title: topic})
+		}
+		last := &o.Groups[len(o.Groups)-1]
+		last.Rows = append(last.Rows, labRow(name, byName[name], o.Columns))
 	}
-	o.Groups = []group{{Rows: rows}}
-	p := &Page{Title: plural(len(rows), "lab") + " on " + strings.Join(o.Columns, ", "), Overview: o}
+	if len(o.Groups) == 1 {
+		o.Groups[0].Title = ""
+	}
+	p := &Page{Title: plural(len(byName), "lab") + " on " + strings.Join(o.Columns, ", "), Overview: o}
 	return p.clean(labsOf(entries), surroundings)
 }
 
