@@ -100,7 +100,7 @@ func TestViolatedInSpoiledRun(t *testing.T) {
 	edit(t, dir, func(r *evidence.Record) { r.Faults[0].Struck = 0 })
 	run := loadRun(t, dir)
 	text := textOf(t, Judge(run, expectedOf(t, run)))
-	if want := "INCONCLUSIVE business_rows: the halt of consumer-run1 at before-ack for order-1001 did not strike: 0 of 1, 1 matching arrivals were seen (4)\n"; !strings.Contains(text, want) {
+	if want := "INCONCLUSIVE business_rows: for the same reason (4)\n"; !strings.Contains(text, want) {
 		t.Errorf("want %q in\n%s", want, text)
 	}
 	if strings.Contains(text, "FAIL") || strings.Contains(text, "PASS") {

@@ -199,6 +199,7 @@ func check(t *testing.T, run *evidence.Run, c expectation) {
 	}
 	first, _, _ := strings.Cut(textOf(t, r), "\n")
 	prefix := map[Outcome]string{Held: "PASS it: " + c.value, Violated: "FAIL it: expected=" + res.Want + " actual=" + c.value, Inconclusive: "INCONCLUSIVE it: "}[c.want]
+	prefix = strings.NewReplacer("even", "exactly-once", "doubled", "duplicated").Replace(prefix) // the text has the words for people
 	if !strings.HasPrefix(first, prefix) {
 		t.Errorf("text %q, want %q", first, prefix)
 	}

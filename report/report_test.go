@@ -86,11 +86,11 @@ func TestAnnotations(t *testing.T) {
 	if len(lines) != 2 {
 		t.Fatalf("%d annotations: %q", len(lines), lines)
 	}
-	if !strings.HasPrefix(lines[0], "::error file=expected.yaml,line=7,title=kafka/x%3A violated::") || strings.ContainsAny(lines[0], "\r\n") ||
+	if !strings.HasPrefix(lines[0], "::error file=expected.yaml,line=7,title=kafka/x%3A FAIL::") || strings.ContainsAny(lines[0], "\r\n") ||
 		!strings.Contains(lines[0], "100%25") || !strings.Contains(lines[0], "%0Anext") {
 		t.Errorf("%q", lines[0])
 	}
-	if !strings.HasPrefix(lines[1], "::error title=kafka/gone%3A error::") {
+	if !strings.HasPrefix(lines[1], "::error title=kafka/gone%3A ERROR::") {
 		t.Errorf("%q", lines[1])
 	}
 	if lines := strange().Annotations(filepath.Join(root, "elsewhere"), ""); strings.Contains(lines[0], "file=") {
