@@ -39,7 +39,7 @@ check)
     --header "note=<img src=x onerror=alert(1)>$(printf %0300d 0)" --env 'MQLAB_BROKER_URL=${broker.url}' \
     -- "$mqlab" role consumer --lab rabbitmq/no-dedupe-crash
   exits 0 run {rabbitmq,kafka}/{basic,broker-kill} --broker simulated --html index.html
-  exits 0 table rabbitmq split-transaction --broker simulated --html table.html
+  exits 0 table rabbitmq split-transaction --broker simulated --html table.html --hide-outcome
   node "$root/scripts/browser/check.js" "$work"
   ;;
 pictures)

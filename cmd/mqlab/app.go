@@ -27,7 +27,8 @@ var version = "0.1.0"
 // app holds the state shared by all commands.
 type app struct {
 	*console.Console
-	labsDir string
+	labsDir     string
+	hideOutcome bool
 }
 
 func newApp(out, err io.Writer) *app { return &app{Console: console.New(out, err)} }

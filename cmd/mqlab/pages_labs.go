@@ -8,11 +8,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/testcmd"
 	"github.com/mqlab/mqlab/labs"
+	"github.com/mqlab/mqlab/labs/role/designs"
 	"github.com/mqlab/mqlab/report/page"
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // entriesOf returns the results of the jobs that have started.
@@ -65,10 +69,36 @@ func (a *app) writeTimelines(entries []page.Entry, file, index string) error {
 		if err != nil {
 			return err
 		}
+		if r.Code, err = codeOf(&r.Lab.Scenario); err != nil {
+			return err
+		}
 		runs = append(runs, r)
 	}
 	p := page.OfRuns(runs, testcmd.Surroundings())
 	p.Index = index
+	return a.writeWebPage(p, file)
+}
+
+// codeOf returns the source of each built-in consumer of a scenario, by design.
+func codeOf(sc *scenario.Scenario) (code map[string]scenario.Listing, err error) {
+	code = map[string]scenario.Listing{}
+	for _, s := range sc.Steps {
+		if name := sc.ConsumerOf(s).Design; s.RoleName() == scenario.RoleConsumer && err == nil {
+			code[name], err = designs.ListingOf(name)
+		}
+	}
+	return code, err
+}
+
+// hideFlag adds --hide-outcome to a command that writes the pages of labs.
+func (a *app) hideFlag(c *cobra.Command) {
+	c.Flags().BoolVar(&a.hideOutcome, "hide-outcome", false, "make the web pages of labs open without their results, for a class to predict")
+}
+
+func (a *app) writeWebPage(p *page.Page, file string) error {
+	if a.hideOutcome {
+		p.HideOutcome()
+	}
 	return a.WriteReport(console.HTML, file, p.HTML)
 }
 
@@ -88,7 +118,7 @@ func (a *app) writeOverview(entries []page.Entry, overview func([]page.Entry, []
 		}
 		entries[i].Link = "./" + url.PathEscape(filepath.Base(folder)) + "/" + name
 	}
-	return a.WriteReport(format, file, overview(entries, testcmd.Surroundings()).HTML)
+	return a.writeWebPage(overview(entries, testcmd.Surroundings()), file)
 }
 
 // pageName returns a file name that needs no escaping and is not taken yet, and takes it.

@@ -46,6 +46,7 @@ func (a *app) runCommand() *cobra.Command {
 		RunE: exit.Interruptible(func(ctx context.Context, args []string) error { return a.run(ctx, args, f) }),
 	}
 	f.commonFlags(c)
+	a.hideFlag(c)
 	c.Flags().BoolVar(&f.keep, "keep", false, "leave the broker running after the run (stop it with mqlab broker down)")
 	c.Flags().IntVar(&f.repeat, "repeat", 1, "run each lab `N` times")
 	c.Flags().Var(&f.shard, "shard", console.ShardHelp)

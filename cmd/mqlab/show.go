@@ -35,6 +35,7 @@ func (a *app) showCommand() *cobra.Command {
 	c.Flags().BoolVar(&evidence, "evidence", false, evidenceHelp)
 	c.Flags().StringVar(&twin, "twin", "", "compare with the most similar lab that has the opposite outcome; --twin `LAB` selects another lab")
 	c.Flags().Lookup("twin").NoOptDefVal = nearestTwin
+	a.hideFlag(c)
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		screen, _ := a.Screen()
 		if twin == nearestTwin && len(args) == 2 { // --twin LAB, without the equals sign

@@ -40,6 +40,7 @@ func (a *app) tableCommand() *cobra.Command {
 		RunE: exit.Interruptible(func(ctx context.Context, args []string) error { return a.runTable(ctx, args[0], args[1:], f) }),
 	}
 	f.commonFlags(c)
+	a.hideFlag(c)
 	return c
 }
 

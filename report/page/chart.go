@@ -38,6 +38,8 @@ type cell struct {
 	Classes    []class
 	Omitted    int // the cell stands for this many events
 	Differs    bool
+	Line       int // of the design's code; 0 if the event has none
+	LineID     string
 
 	key string // equal for the events that belong into the same row
 }
@@ -52,7 +54,7 @@ func newChart(prefix string, limit int, runs []Run, names []string) *chart {
 		})
 		lanes, focus := lanesOf(events), focusOf(r, events)
 		c.Columns = append(c.Columns, column{names[i], lanes, resultOf(r), map[string]string{}})
-		table = align(table, fold(draw(events, lanes, focus), focus, limit), i)
+		table = align(table, fold(locate(draw(events, lanes, focus), r), focus, limit), i)
 	}
 	for n, cells := range table {
 		id := fmt.Sprint(prefix, n+1)

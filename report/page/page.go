@@ -44,16 +44,27 @@ type Run struct {
 	// LastWords is the end of the program's output, if a fault of a test needs that explanation.
 	LastWords string
 	BuiltIn   bool // the lab is in mqlab's catalogue
+	// Code has the source of the built-in consumers, by design.
+	Code map[string]scenario.Listing
 }
 
 // Page is the content of a file. One of Runs, Overview and Test is set.
 type Page struct {
 	Title    string
 	Index    string // the URL of the overview that leads to this page, if any
+	Hidden   bool   // see HideOutcome
 	Runs     []summary
 	Chart    *chart // of the runs
+	Code     []listing
 	Overview *overview
 	Test     *test
+}
+
+// HideOutcome makes the web page of labs open without its results, so that a class can predict them.
+func (p *Page) HideOutcome() {
+	if p.Hidden = true; len(p.Runs) == 1 {
+		p.Title = p.Runs[0].Lab
+	}
 }
 
 // class is a CSS class.

@@ -58,7 +58,7 @@ type logLine struct{ Place, Text, Row string }
 // arguments and variables whose secrets must not appear.
 func OfRuns(runs []Run, surroundings []string) *Page {
 	names := namesOf(runs)
-	p := &Page{Chart: newChart("e", mostRows, runs, names)}
+	p := &Page{Chart: newChart("e", mostRows, runs, names), Code: listingsOf(runs)}
 	for i, r := range runs {
 		p.Runs = append(p.Runs, summarize(r, names[i], p.Chart.Columns[i].rows))
 	}

@@ -24,6 +24,7 @@ type Event struct {
 	Tone     Tone
 	Fault    bool   // mqlab has caused the event
 	Detail   string // of a fault: how far the step had come
+	At       string // of a fault: the checkpoint at which the step waits, if any
 	Busy     bool   // the step has an unacknowledged message afterwards
 	Counters Counters
 }

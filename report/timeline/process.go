@@ -89,7 +89,7 @@ func (p *process) follow(e *Event) {
 		e.About = p.inHand[0]
 	}
 	if e.Fault {
-		e.Detail = p.progress(e.About)
+		e.Detail, e.At = p.progress(e.About), string(p.checkpoint)
 	}
 	switch e.Kind {
 	case "received":

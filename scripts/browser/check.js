@@ -50,6 +50,22 @@ async function stepByKeyboard(browser) {
   assert.equal(await rows(), all);
 }
 
+async function predict(browser) {
+  const tab = await browser.newPage({ viewport: wide });
+  const outcomes = () => tab.locator(".overview a small:visible, .overview th small:visible").count();
+  await open(tab, "table.html");
+  assert.equal(await outcomes(), 0);
+  await tab.check("#reveal");
+  assert.notEqual(await outcomes(), 0);
+  await tab.click(".overview .bad");
+  await tab.waitForSelector("#fault");
+  assert.doesNotMatch((await tab.title()) + (await tab.innerText("main")), /LOST|skipped as/);
+  await tab.click("#fault");
+  assert.match(await tab.textContent("#caption .at"), /gate\.AfterClaim/);
+  await tab.click("#all");
+  assert.match(await tab.innerText("h1"), /LOST/);
+}
+
 async function readWithoutScript(browser) {
   const tab = await browser.newPage({ viewport: narrow, javaScriptEnabled: false });
   await open(tab, "comparison.html");
@@ -74,6 +90,7 @@ withBrowser(async (browser) => {
   await Promise.all([worker(), worker()]);
   assert.deepEqual(defects, []);
   await stepByKeyboard(browser);
+  await predict(browser);
   await readWithoutScript(browser);
   console.log(`${files.length} pages at ${wide.width} and ${narrow.width} px: no script error, request, overflow or axe-core violation`);
 });

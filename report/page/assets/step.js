@@ -5,6 +5,22 @@ const faults = rows.flatMap((row, i) => (row.querySelector(".fault") ? [i] : [])
 const everything = -1;
 let current = everything;
 
+// captionOf repeats an event, with the code around the line at which its consumer stands.
+function captionOf(words) {
+  const number = words.querySelector(".line");
+  const caption = document.createElement("div");
+  caption.append(...[...words.childNodes].filter((node) => node !== number).map((node) => node.textContent));
+  const line = byId(number?.dataset.line);
+  if (!line) return caption;
+  line.classList.add("at");
+  const code = line.parentElement.cloneNode();
+  for (const near of [line.previousElementSibling, line, line.nextElementSibling].filter(Boolean)) {
+    code.appendChild(near.cloneNode(true)).removeAttribute("id");
+  }
+  caption.append(code);
+  return caption;
+}
+
 function show(index) {
   current = Math.min(index, rows.length - 1);
   const row = rows[current];
@@ -14,9 +30,8 @@ function show(index) {
   });
   document.body.classList.toggle("guessing", current !== everything && row !== rows.at(-1));
   const shown = [...(row?.querySelectorAll(".words") ?? [])].filter((words) => words.offsetParent);
-  byId("caption").replaceChildren(
-    ...shown.map(({ textContent }) => Object.assign(document.createElement("span"), { textContent })),
-  );
+  document.querySelectorAll(".at").forEach((line) => line.classList.remove("at"));
+  byId("caption").replaceChildren(...shown.map(captionOf));
   byId("position").textContent = row ? `${current + 1} of ${rows.length}` : "or arrow keys";
   row?.scrollIntoView({ block: "center" });
 }
@@ -40,4 +55,10 @@ document.addEventListener("change", () => show(current));
 
 byId("fault").hidden = faults.length === 0;
 byId("controls").hidden = false;
-show(everything);
+if (document.body.classList.contains("veiled")) {
+  show(0);
+  scrollTo(0, 0);
+  document.body.classList.remove("veiled");
+} else {
+  show(everything);
+}
