@@ -47,7 +47,7 @@ func (d *Document) Overview(w io.Writer) error {
 			continue
 		}
 		if count[r.Outcome]++; r.Outcome != assert.Held {
-			line(r.name(), fmt.Sprintf("%s: %s", r.Outcome.Word(), cmp.Or(r.Error, r.Skip, r.Dir)))
+			line(r.name(), fmt.Sprintf("%s: %s", strings.ToLower(r.Outcome.Word()), cmp.Or(r.Error, r.Skip, r.Dir)))
 		}
 	}
 	_, err := fmt.Fprintf(w, "\n%sRESULT: %d passed, %d failed, %d inconclusive, %d without a verdict, %d skipped\n", &b,
