@@ -56,7 +56,7 @@ on_rabbitmq4() (
 causes() {
   grep -ash -A2 -E '^ *--- FAIL|^panic' "$work/test.log" || true
   grep -ash -A1 -E '^(WRONG|FIXED|BROKEN) ' "$work/corpus.log" || true
-  grep -ash '^NOT HELD' "$work/labs.log" || true
+  grep -ashE '^(FAIL|INCONCLUSIVE|ERROR) \S+ #' "$work/labs.log" || true
 }
 
 unmount_leftovers
