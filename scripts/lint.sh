@@ -23,7 +23,7 @@ if [ $# -gt 0 ]; then
 fi
 golangci ./... ./cmd/mqlab/internal/corpus/testdata/stock
 (
-  stacks=$PWD/internal/stacks examples=("$PWD/docs/examples/shop" "$PWD/compose/container/testdata/shop")
+  stacks=$PWD/observe/stacks examples=("$PWD/docs/examples/shop" "$PWD/compose/container/testdata/shop")
   cd cmd/mqlab/internal/corpus/testdata
   python=$(./setup.sh python)/python
   "$python/bin/ruff" format --no-cache --quiet --diff --config pyproject.toml . "$stacks" "${examples[@]}"
