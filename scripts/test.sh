@@ -32,13 +32,10 @@ cli_test() { go_test -exec 'env GOMAXPROCS=1' -parallel 4 "$@"; }
 labs() { GOMAXPROCS=${threads-1} logged labs "$mqlab" run "$@" --repeat "${MQLAB_TEST_ROUNDS:-1}" --parallel 4 --runs "$work/runs"; }
 corpus() { logged corpus "$work/corpus" -mqlab "$mqlab" "$@"; }
 few_cases() {
-  local code=0 cases=(put-and-named-key timer-books-again) native=(kafka-commit-covers-the-batch)
-  if [ -n "$full" ]; then
-    cases+=(stock-right check-then-insert finally-ack-upsert streams-timed-ack timer-counts-ticks recovery-marks-first
-      two-sweepers-take-one-row zombie-after-cut) native+=(readme-example)
-  fi
-  corpus "${cases[@]}" || code=1
-  BROKER=native corpus "${native[@]}" -- --fail-fast && return $code
+  local code=0
+  corpus put-and-named-key timer-books-again ${full:+stock-right check-then-insert finally-ack-upsert streams-timed-ack \
+    timer-counts-ticks recovery-marks-first two-sweepers-take-one-row zombie-after-cut} || code=1
+  BROKER=native full corpus readme-example kafka-commit-covers-the-batch -- --fail-fast && return $code
 }
 loopback_only() { local status && status=$("$mqlab" broker status) && echo "$status" && [[ $status != *"all interfaces"* ]]; }
 address() { sed -n 's/\\u0026/\&/g; s/.*"address":"\([^"]*\)".*/\1/p' "$MQLAB_STATE/kept/$1.json"; }
@@ -52,6 +49,15 @@ on_rabbitmq4() (
   cli_test -run 'TestTraps|TestKillAtMoments/rabbitmq' ./cmd/mqlab || code=1
   logged labs scripts/rabbitmq4.sh "$mqlab" run 'rabbitmq/*' --broker native --parallel 4 --runs "$work/runs4" && exit $code
 )
+# begin_containers builds the images and starts the tests of containers, if there is an engine.
+begin_containers() {
+  local images=(rabbitmq ryuk mqlab python postgres)
+  local tests='^TestRealEngineService(IsComparedWithAReference|InVirtualMachine|KeepsToItself|LeavesTheUsersFoldersAlone)$'
+  if [ -n "$full" ]; then images=() tests=^TestRealEngine; fi
+  start_engine "$work" || return 0
+  step "images" export_images "${images[@]}"
+  MQLAB_TEST_CONTAINERS=1 beside "go test: containers" cli_test -run "$tests" ./compose/container
+}
 # causes names the tests, cases and labs that have failed, because a CI system may show only the last lines.
 causes() {
   grep -ash -A2 -E '^ *--- FAIL|^panic' "$work/test.log" || true
@@ -85,6 +91,7 @@ step "go test: other packages" race_test -p 3 -parallel 4 -skip '/ten-thousand|/
 # On a real broker, a single queue type or subscription type covers the driver.
 many='Conformance/ten-thousand|Conformance/(quorum|exclusive)/ten-thousand|Conformance$/shared/ten-thousand'
 GOMAXPROCS=1 full step "go test: 10,000 messages" go_test -p 2 -run "$many" $(printf './brokers/%s\n' $products)
+[ -n "$full" ] || begin_containers # beside the labs, which mostly wait
 step "labs: native" labs '*/*' --broker native
 collect "go test: the manual"
 step "stop the brokers" "$mqlab" broker down
@@ -95,13 +102,11 @@ pages=("$work"/runs/rabbitmq/{basic,confirm-lost,poison-kills,unroutable}/latest
 if [ -n "$full" ]; then pages=("$work"/runs/rabbitmq/*/latest); fi
 beside "pages in a browser" scripts/pages.sh check "${pages[@]}"
 
-if start_engine "$work"; then
-  images=(rabbitmq ryuk mqlab python postgres) patterns=(rabbitmq/basic rabbitmq/consumer-crash)
-  tests='^TestRealEngineService(IsComparedWithAReference|InVirtualMachine|KeepsToItself|LeavesTheUsersFoldersAlone)$'
-  if [ -n "$full" ]; then images=() patterns=('*/*') tests=^TestRealEngine; fi
-  step "images" export_images "${images[@]}"
+full begin_containers
+if [ -n "${running[go test: containers]:-}" ]; then
+  collect "go test: containers"
+  if [ -n "$full" ]; then patterns=('*/*'); else patterns=(rabbitmq/basic rabbitmq/consumer-crash); fi
   step "labs: containers" labs "${patterns[@]}" --broker container
-  MQLAB_TEST_CONTAINERS=1 step "go test: containers" cli_test -run "$tests" ./compose/container
 else
   step "containers: skipped, no engine" test "${MQLAB_REQUIRE_DOCKER:-}" != 1
 fi
