@@ -16,7 +16,7 @@ cases:
     run: |
       need node
       export PG=postgres://postgres@127.0.0.1:5432/postgres RPORT=6379 MAIL=http://localhost:$HTTP_PORT
-      mqlab test --server redis --server postgres --setup 'psql -q "$PG" -f roundup.sql' \
+      mqlab test --assume malformed --server redis --server postgres --setup 'psql -q "$PG" -f roundup.sql' \
         --mock "localhost:$HTTP_PORT" --send 'node roundup.js week-{n}' -- node roundup.js
   daily-sales-fixed:
     why: The marker and the totals are one transaction. An error of the database ends the program.
