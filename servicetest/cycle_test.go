@@ -41,7 +41,7 @@ var lifeCycles = map[string]lifeCycle{
 	},
 	"debits-again": {
 		paid: addOrder + "; " + credit + ifNew, refunded: refund + "; " + debit, only: "before the ack",
-		reason: "accounts.balance fell by 100, while a life cycle without a fault leaves it as it was",
+		reason: "accounts.balance is -100, not 0",
 	},
 	"stops-inside-a-refund": {
 		paid: addOrder, refunded: refund + "; COMMIT; BEGIN; INSERT INTO payments VALUES ('$id')", way: "request", only: "before COMMIT",

@@ -41,7 +41,7 @@ func lost(word string) cause       { return cause{word: word, outcome: evidence.
 func duplicated(word string) cause { return cause{word: word, outcome: evidence.Duplicated} }
 
 func jsonBody(sc *scenario.Scenario) { sc.Message = `"order-{n}"` }
-func probeLog(sc *scenario.Scenario) { sc.Test.Probe += " paid.log" }
+func probeLog(sc *scenario.Scenario) { sc.Test.Probe = "exec: cat case-*/paid.log" }
 
 func storedInTime(id string) bool {
 	stored := make(chan struct{})

@@ -24,7 +24,8 @@ var record = flag.Bool("record", false, "run the recorded programs, and save the
 var recordings = filepath.Join("testdata", "recordings")
 
 // expectRecorded is expect for a test that only examines the history. It judges the history that the same test has saved,
-// and runs the program only with MQLAB_TEST=full or -record.
+// and runs the program only with MQLAB_TEST=full or -record. A history of schema 1 is that of a program which the
+// engine gets wrong, so its real run fails.
 func expectRecorded(t *testing.T, test *Test, verdict assert.Outcome) *judged {
 	t.Helper()
 	path := filepath.Join(recordings, scenario.Kebab(t.Name())+".zst")

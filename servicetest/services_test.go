@@ -67,7 +67,7 @@ var services = map[string]service{
 	"webhook-answers-a-copy-with-500": {retry: true, cause: refusing, only: "before the answer", run: func() {
 		serve(storeOr(os.ErrExist))
 	}},
-	"webhook-fails-late-in-its-start": {retry: true, cause: crashLoop, only: "before create …/done", run: func() {
+	"webhook-fails-late-in-its-start": {retry: true, cause: crashLoop, only: "before create case-#/done", run: func() {
 		var starting sync.WaitGroup
 		starting.Go(failIfInterrupted)
 		serve(locked(func(id string) error { starting.Wait(); return storeWithMarker(id) }))

@@ -37,7 +37,7 @@ var workers = map[string]worker{
 			markDone(idOf(must(q.BLPop(q.ctx, 0, "jobs").Result())[1]))
 		}
 	}},
-	"worker-marks-first": {only: "before create …/done", cause: skipped, run: func(q jobQueue) {
+	"worker-marks-first": {only: "before create case-#/done", cause: skipped, run: func(q jobQueue) {
 		q.each(q.acking(func(id string) error {
 			if claim(id) {
 				markDone(id)
@@ -45,7 +45,7 @@ var workers = map[string]worker{
 			return nil
 		}))
 	}},
-	"worker-does-not-await": {only: "before create …/done", cause: ackedEarly, run: func(q jobQueue) {
+	"worker-does-not-await": {only: "before create case-#/done", cause: ackedEarly, run: func(q jobQueue) {
 		q.each(q.acking(func(id string) error { go markDone(id); return nil }))
 	}},
 	"worker-swallows": {only: "error at", cause: lost("error-swallowed"), run: func(q jobQueue) {
@@ -81,7 +81,7 @@ var workers = map[string]worker{
 		}
 		q.each(q.acking(tryStore))
 	}},
-	"worker-fails-late-in-its-start": {only: "before create …/done", cause: crashLoop, run: func(q jobQueue) {
+	"worker-fails-late-in-its-start": {only: "before create case-#/done", cause: crashLoop, run: func(q jobQueue) {
 		check(q.LLen(q.ctx, "jobs").Err())
 		failIfInterrupted()
 		q.each(q.acking(storeWithMarker))
@@ -97,7 +97,7 @@ var workers = map[string]worker{
 			return tryStore(id)
 		}))
 	}},
-	"worker-requeues-in-two-steps": {only: "before create …/done", cause: lost("never-returned"), run: func(q jobQueue) {
+	"worker-requeues-in-two-steps": {only: "before create case-#/done", cause: lost("never-returned"), run: func(q jobQueue) {
 		for job, err := q.LPop(q.ctx, "working").Result(); err == nil; job, err = q.LPop(q.ctx, "working").Result() {
 			q.RPush(q.ctx, "jobs", job)
 		}
