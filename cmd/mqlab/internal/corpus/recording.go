@@ -105,20 +105,6 @@ func withoutPaths(dir, testdata string) *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }
 
-// readRecording returns the text of a case's recording.
-func readRecording(testdata, name string) ([]byte, error) {
-	packed, err := os.ReadFile(recordingPath(testdata, name, ".zst"))
-	if err != nil {
-		return nil, err
-	}
-	unpacker, err := zstd.NewReader(nil)
-	if err != nil {
-		return nil, err
-	}
-	defer unpacker.Close()
-	return unpacker.DecodeAll(packed, nil)
-}
-
 // judgeAgain returns the result of a recording, and what --verbose prints.
 func judgeAgain(text []byte) (_ result, printed []byte, _ error) {
 	_, d, err := reportOf(text)

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/klauspost/compress/zstd"
 	"github.com/rogpeppe/go-internal/diff"
 )
 
@@ -85,4 +86,18 @@ func TestRecordingsStaySmall(t *testing.T) {
 	if size > 5e6 {
 		t.Errorf("the recordings have %d bytes; record fewer faults", size)
 	}
+}
+
+// readRecording returns the text of a case's recording.
+func readRecording(testdata, name string) ([]byte, error) {
+	packed, err := os.ReadFile(recordingPath(testdata, name, ".zst"))
+	if err != nil {
+		return nil, err
+	}
+	unpacker, err := zstd.NewReader(nil)
+	if err != nil {
+		return nil, err
+	}
+	defer unpacker.Close()
+	return unpacker.DecodeAll(packed, nil)
 }
