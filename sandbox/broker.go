@@ -103,9 +103,10 @@ func (b *Brokers) redeclare(ctx context.Context, at brokers.Address, connections
 // ReleaseBroker gives up the broker of Config.Brokers until the next restore.
 func (s *Sandbox) ReleaseBroker() error {
 	control := s.broker.control
-	if s.broker.control = nil; control == nil {
+	if control == nil {
 		return nil
 	}
+	s.broker.control = nil
 	return control.Release()
 }
 

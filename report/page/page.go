@@ -62,7 +62,8 @@ type Page struct {
 
 // HideOutcome makes the web page of labs open without its results, so that a class can predict them.
 func (p *Page) HideOutcome() {
-	if p.Hidden = true; len(p.Runs) == 1 {
+	p.Hidden = true
+	if len(p.Runs) == 1 { // the title of a run is its result
 		p.Title = p.Runs[0].Lab
 	}
 }

@@ -35,7 +35,8 @@ func nameStore(e *Event, sc *scenario.Scenario, s scenario.Step, rows string) {
 	if e.To != Database || own == "" || !slices.ContainsFunc(sc.Steps, usesAnother) {
 		return
 	}
-	if e.To = own + storeSuffix; e.From == Database {
+	e.To = own + storeSuffix
+	if e.From == Database {
 		e.From = e.To
 	}
 	if e.Kind == "snapshot" {

@@ -51,7 +51,8 @@ func (w *World) SetUp(ctx context.Context) error {
 	if err := w.box.SetUp(ctx); err != nil {
 		return err
 	}
-	if w.isSetUp = true; w.Reusable {
+	w.isSetUp = true
+	if w.Reusable {
 		return w.box.Mark(ctx)
 	}
 	return nil
