@@ -58,17 +58,13 @@ func (f Reports) EachPage(write func(format Format, file string) error) error {
 
 // check refuses two reports in the same file.
 func (f Reports) check() error {
-	if f.json != "" && f.json == f.junit {
-		return exit.Usagef("--json and --junit cannot both write to %s", f.json)
-	}
-	if f.sarif != "" && slices.Contains([]string{f.json, f.junit}, f.sarif) {
-		return exit.Usagef("--sarif and another report cannot both write to %s", f.sarif)
-	}
-	if f.html != "" && slices.Contains([]string{f.json, f.junit, f.sarif}, f.html) {
-		return exit.Usagef("--html and another report cannot both write to %s", f.html)
-	}
-	if f.page != "" && slices.Contains([]string{f.json, f.junit, f.sarif, f.html}, f.page) {
-		return exit.Usagef("--report and another report cannot both write to %s", f.page)
+	flagOf := map[string]string{} // by file
+	for _, r := range [][2]string{{"json", f.json}, {"junit", f.junit}, {"sarif", f.sarif}, {"html", f.html}, {"report", f.page}} {
+		flag, file := r[0], r[1]
+		if earlier, taken := flagOf[file]; taken && file != "" {
+			return exit.Usagef("--%s and --%s cannot both write to %s", earlier, flag, file)
+		}
+		flagOf[file] = flag
 	}
 	return nil
 }
