@@ -149,7 +149,7 @@ func (d *Document) conclude(w io.Writer, lines []string, screen Width) error {
 	if compared := d.Test.Compared; len(compared) > 0 {
 		lines = append(lines, screen.wrap("compared: ", strings.Join(compared, ", "))...)
 	}
-	for _, limit := range d.Test.Limits {
+	for _, limit := range slices.Concat(d.Test.Scope, d.Test.Limits) {
 		lines = append(lines, screen.sentence(limit)...)
 	}
 	for _, line := range slices.Concat(lines, d.Test.Objection(), []string{d.Test.Verdict()}) {

@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/observe/units"
+	"github.com/mqlab/mqlab/servicetest/history"
 )
 
 // Test describes a whole `mqlab test`. Each run of its document has a finding.
@@ -51,6 +52,8 @@ type Test struct {
 	Background  []string        `json:"background,omitempty" jsonschema:"what the program does besides that work"`
 	Footprint   []string        `json:"footprint,omitempty" jsonschema:"what a message leaves in the stores without a fault"`
 	Compared    []string        `json:"compared,omitempty" jsonschema:"the tables, keys, files, events and probes on which SAFE or PASSED rests"`
+	Table       history.Table   `json:"table,omitempty" jsonschema:"the evidence for each hazard at each step; an empty cell rules out SAFE"`
+	Scope       []string        `json:"scope,omitempty" jsonschema:"for SAFE and PASSED: what the verdict is about, and what no test tries"`
 	Masks       []string        `json:"masks,omitempty" jsonschema:"what differs between two runs without a fault, and how it is compared"`
 	Changes     []string        `json:"changes,omitempty" jsonschema:"the places that a message changes"`
 	Skipped     float64         `json:"skipped,omitempty" jsonschema:"the seconds of waited that were skipped"`

@@ -116,6 +116,7 @@ type Injection struct {
 	Every     source.Duration `json:"every,omitempty" jsonschema:"send the messages at this interval instead of at once, until the fault strikes"`
 	Meanwhile int             `json:"meanwhile,omitempty" jsonschema:"how many more messages are sent after the fault, before the restart"`
 	Fresh     bool            `json:"fresh,omitempty" jsonschema:"the fault strikes an instance that has had no message; a queue gets the messages before that instance starts"`
+	First     bool            `json:"first,omitempty" jsonschema:"the fault strikes the first message after the set-up, instead of following one that has no fault"`
 	Together  bool            `json:"together,omitempty" jsonschema:"all messages go to the same partition"`
 	NewGroup  bool            `json:"new-group,omitempty" jsonschema:"the fault strikes a new instance whose consumer group seems never to have committed; needs a broker on which a new group can miss messages"`
 	Part      int             `json:"part,omitempty" jsonschema:"count the moments from the arrival of this message of the life cycle; a resend repeats that message instead of the last"`

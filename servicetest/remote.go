@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"time"
 
@@ -92,7 +93,8 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 		case r.Failure != "":
 			return nil, conn.Explain(fmt.Errorf("in the container: %s", r.Failure))
 		case r.Result != nil:
-			baseline.Quote(ctx, r.Result.History.Sites, baseline.Tree{Roots: t.Setup.Choice.Code, Origins: conn.Origins, Foreign: true, Hide: t.Hide})
+			h := r.Result.History
+			baseline.Quote(ctx, slices.Concat(h.Sites, h.FirstSites), baseline.Tree{Roots: t.Setup.Choice.Code, Origins: conn.Origins, Foreign: true, Hide: t.Hide})
 			return r.Result, interruption(ctx)
 		default:
 			err = send(t.answer(r))

@@ -105,7 +105,7 @@ func limits(d *report.Document) (all []string) {
 		{d.Runs[0].Broker.Simulated(), "A real broker. This test used mqlab's simulated broker."},
 		{!planned[scenario.HowFreeze] && d.Test.Request == "", "A long freeze of an instance, and a restart of the broker. The option --all adds these faults."},
 		{d.Test.Waited > 0, fmt.Sprintf("Work that the program finishes more than %.1f s late. The option --settle sets this wait.", d.Test.Waited)},
-		{true, "Other kinds of messages, and a duplicate marker that expires."},
+		{true, "Other kinds of messages."},
 		{!planned[scenario.HowFailWrite], "A write that returns an error."},
 		{true, "A power failure, a torn write, or a database that loses committed data."},
 	} {

@@ -30,6 +30,7 @@ type test struct {
 	Facts                      []fact
 	StripNote, TimelineNote    string
 	Strip                      []point
+	Table                      *overview
 	Faults                     []fault // failures first
 	Method, Limits, Guesses    []string
 	Work                       string // the path of a message
@@ -95,6 +96,7 @@ func OfTest(d *report.Document, runs []Run, surroundings []string) *Page {
 	} else if d.Test.Outcome == assert.Held {
 		t.Badge = label{"NO VERDICT", odd}
 	}
+	t.Table = tableOf(d.Test.Table, t.Faults)
 	t.arrange()
 	return (&Page{Title: t.Badge.Text + ": " + t.Command, Test: t}).clean(labsOfRuns(runs[:1]), surroundings)
 }

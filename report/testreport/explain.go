@@ -33,12 +33,14 @@ type defect struct {
 
 // Stories returns the story of each finding, or nil for a finding without a blame; see blame.Assign.
 func Stories(h *history.History, findings []evidence.Finding) []*report.Story {
-	stories, p := make([]*report.Story, len(findings)), newPath(h)
+	stories := make([]*report.Story, len(findings))
 	for i, f := range findings {
 		if f.Blame == nil {
 			continue
 		}
-		d := &defect{path: p, history: h, finding: &f, blame: f.Blame, index: h.Exposing(findings, i), trial: &history.Trial{}}
+		index := h.Exposing(findings, i)
+		met := h.AsMetBy(index)
+		d := &defect{path: newPath(met), history: met, finding: &f, blame: f.Blame, index: index, trial: &history.Trial{}}
 		if d.index >= 0 {
 			d.lookUpTrial()
 		}

@@ -26,6 +26,9 @@ func (t *Test) Hide(filter *secret.Filter, environment []string, output Output) 
 	for i, m := range t.History.Profile.One { // the judge compares the verbs, which are mqlab's own words
 		h.Profile.One[i].Verb = m.Verb
 	}
+	for i, m := range t.History.Profile.First {
+		h.Profile.First[i].Verb = m.Verb
+	}
 	for i, trial := range t.History.Trials { // so does a story
 		for j, m := range trial.Timeline.Work {
 			h.Trials[i].Timeline.Work[j].Verb = m.Verb

@@ -74,17 +74,20 @@ func withGaps(d *report.Document, gaps []report.Run) {
 // sumUp judges the findings of all parts together. d.Test begins as a copy of the first part.
 func sumUp(d *report.Document, parts []part) {
 	var trials, others []report.Run
+	var tables []history.Table
 	whole, h := d.Test, *parts[0].History
 	h.Setup.Choice.Part, whole.Starts, whole.Lab, whole.Path = history.Part{}, 0, "", nil
 	for _, p := range parts {
 		test, runs := p.document.Test, p.document.Runs
 		trials, others = unite(trials, runs[:test.Part.Trials]), unite(others, runs[test.Part.Trials:])
 		addLimits(&h, p.History)
+		tables = append(tables, p.History.Table)
 		whole.Starts, whole.Seconds = whole.Starts+test.Starts, max(whole.Seconds, test.Seconds)
 		whole.RequireSafe = whole.RequireSafe || test.RequireSafe
 		whole.Notes, whole.Guesses = union(whole.Notes, test.Notes), union(whole.Guesses, test.Guesses)
 	}
 	d.Runs, h.Trials = append(trials, others...), make([]history.Trial, len(trials))
+	h.Table = history.Join(tables...)
 	t := &Test{History: &h, Lab: parts[0].Lab}
 	for i, r := range d.Runs {
 		d.Runs[i].Test = whole.Name // by default each part is named after its own queue
@@ -92,6 +95,7 @@ func sumUp(d *report.Document, parts []part) {
 	}
 	whole.Outcome, whole.Summary, whole.Partial = verdict.Of(t.Findings), t.summary(), t.partial()
 	whole.Hazards, whole.Conditions, whole.Compared = t.hazards(), t.conditions(), t.compared()
+	whole.Table, whole.Scope = t.table(), t.scope()
 	_, whole.Headline = t.headline()
 	if i := slices.IndexFunc(t.Findings, func(f evidence.Finding) bool { return f.Fails() }); i >= 0 {
 		whole.Summary += reproduce + source.Shell(t.Findings[i].Lab)
@@ -125,7 +129,7 @@ func worse(a, b *evidence.Finding) bool {
 // addLimits lets everything that limits the verdict of a part limit the verdict of the whole.
 func addLimits(whole, part *history.History) {
 	c, o := &whole.Course, &part.Course
-	c.Untried, whole.State.Gaps = union(c.Untried, o.Untried), union(whole.State.Gaps, part.State.Gaps)
+	whole.State.Gaps = union(whole.State.Gaps, part.State.Gaps)
 	c.Shortened, c.Interrupted = c.Shortened || o.Shortened, c.Interrupted || o.Interrupted
 	c.Obstacle, whole.NoLines = cmp.Or(c.Obstacle, o.Obstacle), cmp.Or(whole.NoLines, part.NoLines)
 	whole.Libraries = union(whole.Libraries, part.Libraries)

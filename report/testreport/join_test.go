@@ -69,7 +69,9 @@ func TestAnyPartLimitsTheWhole(t *testing.T) {
 		{"differ in the work", moreWork},
 		{"differ in the version", func(t *Test) { t.History.Setup.Version = "other" }},
 		{"^PASSED", func(t *Test) { t.History.Course.Shortened = true }},
-		{"^PASSED", func(t *Test) { t.History.Course.Untried = []string{"COMMIT"} }},
+		{"^PASSED", func(t *Test) {
+			t.History.Table = history.Table{{Step: "COMMIT", Crash: history.Cell{State: history.Empty}}}
+		}},
 		{"^PASSED", func(t *Test) { t.History.State.Gaps = []history.Gap{{Place: "stock", Counts: true}} }},
 		{"^INCONCLUSIVE", func(t *Test) { t.History.Course.Interrupted = true }},
 		{"^INCONCLUSIVE", func(t *Test) { t.History.Course.Obstacle = "the database is gone" }},

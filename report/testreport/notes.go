@@ -139,6 +139,10 @@ func stateNotes(h *history.History) (s sentences) {
 			s.add(true, "mqlab could not read %s: %s; if %s holds no work, add %s", gap.Place, gap.Why, gap.Place, ignore)
 		case gap.Step != "":
 			s.add(true, "mqlab would not notice the loss of %s: %s; if that loss is harmless, add %s", stepName(h, gap), gap.Why, ignore)
+		case gap.Log:
+			s.add(true, "%s was not compared: %s; if it is only that, add %s", gap.Place, gap.Why, ignore)
+		case gap.Wait > 0:
+			s.add(true, "%s %s not compared: %s; add --wait %s, or %s if that is no work for a message", gap.Place, was, gap.Why, roughly(gap.Wait), ignore)
 		case gap.Work:
 			s.add(true, "check %s: %s; mqlab cannot tell whether that only records the failure", gap.Place, gap.Why)
 		case gap.Differs:
@@ -161,11 +165,10 @@ func explained(place string) string {
 
 // stepName names the step of a gap, with its line if that is known.
 func stepName(h *history.History, gap history.Gap) string {
-	frames := h.FramesAt(gap.Position)
-	if len(frames) == 0 {
-		return fmt.Sprintf("the step %q", gap.Step)
+	if line := h.LineAt(gap.Position); line != "" {
+		return fmt.Sprintf("the step %q at %s", gap.Step, line)
 	}
-	return fmt.Sprintf("the step %q at %s", gap.Step, frames[min(history.Telling(h.Sites, frames), len(frames)-1)])
+	return fmt.Sprintf("the step %q", gap.Step)
 }
 
 // outageNotes says how long the outages have lasted, where that is not the usual minute.

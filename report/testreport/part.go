@@ -26,7 +26,7 @@ func (t *Test) part() *report.Part {
 	if share.Count == 0 {
 		return nil
 	}
-	outline := history.History{Schema: h.Schema, Setup: h.Setup, Profile: h.Profile, Course: h.Course, State: h.State}
+	outline := history.History{Schema: h.Schema, Setup: h.Setup, Profile: h.Profile, Course: h.Course, State: h.State, Table: h.Table}
 	text, _ := json.Marshal(outline) // these types have no value that JSON refuses
 	return &report.Part{Index: share.Index, Count: share.Count, Trials: len(h.Trials), Findings: len(t.Findings), Outline: string(text)}
 }

@@ -250,7 +250,7 @@ func (t *Test) openPlaces() (s sentences) {
 		return s
 	}
 	open := verdict.OmissionsOf(t.History, t.Findings)
-	s.list("work that a fault has missed", open.Missed)
+	s.list("work that a fault has missed", t.emptyCells())
 	if outcome == assert.Held {
 		s.list("checked only by the probes", open.Reached)
 		s.list("not compared", open.Uncompared)

@@ -147,6 +147,8 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Masks:       h.State.Masks,
 		Changes:     changes,
 		Compared:    t.compared(),
+		Table:       t.table(),
+		Scope:       t.scope(),
 		Notes:       t.Notes(),
 		Guesses:     guesses(&h.Profile),
 		Part:        t.part(),

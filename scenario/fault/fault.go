@@ -88,6 +88,8 @@ type Target interface {
 type Platform interface {
 	// Reap waits for the end of the program.
 	Reap(ctx context.Context) error
+	// StayDown lets the time pass that a program gets to settle, while it does not run.
+	StayDown(ctx context.Context) error
 	// Resume sends the fault's further messages, restarts an ended program, and waits for rest.
 	Resume(ctx context.Context) error
 	// Renew replaces the running instance before a fault of another hazard.
@@ -99,6 +101,8 @@ type Platform interface {
 	TakeOver(ctx context.Context) error
 	// Race is TakeOver, but the first instance continues as soon as the second has had time to look.
 	Race(ctx context.Context) error
+	// Compete releases a held thread when a second instance has had its turn with the fault's further messages.
+	Compete(ctx context.Context) error
 	// Outlast releases a held thread when its lease has expired, and another thread or a second
 	// instance has had time to look. In the end a single instance runs.
 	Outlast(ctx context.Context) error

@@ -35,12 +35,15 @@ type inquiry struct {
 
 // Assign sets the blame of each finding that shows a defect.
 func Assign(h *history.History, findings []evidence.Finding) {
-	path := steps.NewPath(h.Profile.One, h.FramesAt)
 	points := crashPoints(h, findings)
 	for i := range findings {
 		if f := &findings[i]; f.Defective() {
-			q := newInquiry(h, path, f, h.Exposing(findings, i))
-			q.points = points
+			trial := h.Exposing(findings, i)
+			met := h.AsMetBy(trial)
+			q := newInquiry(met, steps.NewPath(met.Profile.One, met.FramesAt), f, trial)
+			if met == h { // the search has gone along the usual path
+				q.points = points
+			}
 			f.Blame = q.blame()
 		}
 	}

@@ -3,7 +3,8 @@
 //
 // # Blind spots
 //
-//   - A time is compared by its distance from the clock, so one that is off by less than the length of the run passes.
+//   - A time is compared by its distance from the clock while its row was stored. It passes if it is off by less than the
+//     fault and its recovery have taken, or by less than the horizon if a timer has written the row.
 //   - A repeated event may differ in an ID that is stored nowhere, and in the numbers of a binary body that also holds a
 //     time.
 //   - A number in an event's header is not compared, and neither is a key or a header with a generated ID or a time. If two
@@ -56,6 +57,7 @@ type Table struct {
 	Before, After []store.Row
 	Metadata      []Metadata  // of each event in After
 	Keyed         []store.Row // the calls in After that have an idempotency key
+	Late          []store.Row `json:",omitempty"` // those of After that were stored after Changes.Rested
 	Repeats       bool        // a second copy of a row does no harm
 	Retries       bool        // the program sends messages to itself this way, so neither does any further row
 	InQueue       bool        // it holds the records of a job queue
@@ -68,6 +70,7 @@ type Changes struct {
 	Numbers      []string  // of the messages, in the order of their sending
 	Bodies       []string  // of the samples among them
 	Began, Ended time.Time // on the program's clock
+	Rested       time.Time `json:",omitzero"` // when the program had finished its messages; zero if that is unknown
 	Processes    []int     // the program's process and thread IDs
 	Sessions     []int     // the IDs of its connections to databases
 	Writes       []store.Writes
@@ -78,6 +81,39 @@ type Changes struct {
 	Puts         []Put    // all of them, of which Tables has only the last to each URL
 	Attempts     int      // the most deliveries or calls that any message has had
 	Moved        []string // the paths to which it has renamed the file of a message
+}
+
+// NoteRest takes a look from the time at which the program had finished its messages, before it settled.
+func (o *Changes) NoteRest(atRest *Changes) {
+	o.Rested = atRest.Ended
+	for p, t := range o.Tables {
+		t.Late = store.Without(t.After, atRest.Tables[p].After)
+		o.Tables[p] = t
+	}
+}
+
+// HasLateWork reports whether a row of a message was stored after Rested.
+func (o *Changes) HasLateWork() bool {
+	for _, t := range o.Tables {
+		if slices.ContainsFunc(t.Late, func(r store.Row) bool { return o.soleMention(r) != "" }) {
+			return true
+		}
+	}
+	return false
+}
+
+// span is a time on the program's clock.
+type span struct{ Began, Ended time.Time }
+
+func (o *Changes) whole() span { return span{o.Began, o.Ended} }
+
+// spanOf returns the time in which the run has stored a row.
+func (o *Changes) spanOf(r *row) span {
+	isSame := func(late store.Row) bool { return maps.Equal(late.Values, r.Values) }
+	if o.Rested.IsZero() || slices.ContainsFunc(o.Tables[r.place].Late, isSame) {
+		return o.whole()
+	}
+	return span{o.Began, o.Rested}
 }
 
 // Tables holds the changes in each place.

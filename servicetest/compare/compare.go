@@ -78,23 +78,32 @@ func (c *comparison) isHarmed(p TableID) bool {
 	return slices.ContainsFunc(c.found, func(d Difference) bool { return d.at.TableID == p && d.Weight == Harmful })
 }
 
-// Dropped lists the rows of the messages that have left work in one run without a fault, and no trace in another. It lists
+// Lacking lists the work that a message has left in a place in one run without a fault, and not at all in another. It lists
 // nothing if the latter has no trace of any message.
-func (n Noise) Dropped(with, without *Changes) []Difference {
+func (n Noise) Lacking(with, without *Changes) []Difference {
 	n.uneven = nil
 	c := &comparison{Noise: n, want: n.stateOf(with, without), got: n.stateOf(without, with)}
-	traced := ownersOf(c.got.all())
-	if traced == nil {
+	if ownersOf(c.got.all()) == nil {
 		return nil
 	}
 	for _, p := range placesOf(with) {
+		done := ownersOf(c.got.rows[p])
 		for _, r := range c.want.rows[p] {
-			if isWork := r.owner != "" && !r.untouched; isWork && !slices.Contains(traced, r.owner) {
+			isWork := r.owner != "" && !r.untouched && !r.Expires
+			if isWork && !slices.Contains(done, r.owner) && !c.hasOtherWork(r.owner) {
 				c.addMissing(r)
 			}
 		}
 	}
 	return ordered(c.found)
+}
+
+// hasOtherWork reports whether a message has left something in a place where it has nothing in the reference. Its work
+// may then have gone elsewhere, as with a random name or shard.
+func (c *comparison) hasOtherWork(number string) bool {
+	return slices.ContainsFunc(c.got.all(), func(r *row) bool {
+		return r.owner == number && !slices.Contains(ownersOf(c.want.rows[r.place]), number)
+	})
 }
 
 // Count counts the differences of a weight.

@@ -32,17 +32,46 @@ type Step struct {
 // the faults meet a program that has handled a message before. path is the line of a message.
 func (u Usual) UnseenSteps(path moment.Line) (gaps []history.Gap) {
 	steps := u.latestSteps()
-	if len(steps) > 0 {
-		// The IDs on this message's own way, such as those of its seed, would be different ones in an experiment.
-		earlier := u.Path[:steps[0].Before+1]
-		u.passing = passingWords(earlier, earlier[len(earlier)-1])
-	}
+	hidden := u.HiddenSteps()
 	for _, s := range steps {
-		if place, why := u.whyUnseen(s); why != "" {
+		if place, why := u.whyUnseen(s); why != "" && !slices.Contains(hidden, s.Position) {
 			gaps = append(gaps, history.Gap{Place: place, Why: why, Step: s.Name, Position: s.Position})
 		}
 	}
 	return append(gaps, u.unseenEvents(path)...)
+}
+
+// HiddenSteps returns the positions of the steps whose loss shows only for the first message. A later one stores the same
+// flag again, or a time that is hardly later.
+func (u Usual) HiddenSteps() (positions []int) {
+	for _, s := range u.latestSteps() {
+		showsEarlier := func(earlier Step) bool {
+			return earlier.Kind == s.Kind && earlier.Number != s.Number && u.shows(earlier)
+		}
+		if !u.shows(s) && slices.ContainsFunc(u.Steps, showsEarlier) {
+			positions = append(positions, s.Position)
+		}
+	}
+	return positions
+}
+
+// shows reports whether the comparison finds a difference between the looks around a step.
+func (u Usual) shows(s Step) bool {
+	// The IDs on this message's own way, such as those of its seed, would be different ones in an experiment.
+	first := u.Steps[slices.IndexFunc(u.Steps, func(o Step) bool { return o.Number == s.Number })]
+	u.passing = passingWords(u.Path[:first.Before+1], u.Path[first.Before])
+	return len(u.Compare(u.Path[s.After].in(s.Store), u.Path[s.Before].in(s.Store), nil)) > 0
+}
+
+// Untouched returns those of some tables that no look has found changed.
+func (u Usual) Untouched(tables []string) []string {
+	changed := map[string]bool{}
+	for _, look := range u.way() {
+		for p := range look.all() {
+			changed[p.Name] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(tables), func(name string) bool { return changed[name] })
 }
 
 func (u Usual) latestSteps() []Step {
@@ -58,7 +87,7 @@ func (u Usual) whyUnseen(s Step) (place, why string) {
 		}
 		return s.Name, "it changes nothing that mqlab reads"
 	}
-	if len(u.Compare(after, before, nil)) > 0 {
+	if u.shows(s) {
 		return "", ""
 	}
 	steps := u.latestSteps()
@@ -115,7 +144,7 @@ func differInAnyWay(a, b *Changes) bool {
 	return !maps.EqualFunc(a.Tables, b.Tables, sameTable) || !maps.EqualFunc(a.Exempt, b.Exempt, sameTable)
 }
 
-// cell is a value in a row, without its times.
+// cell is a value in a row.
 type cell struct {
 	TableID
 	key, column, value string
@@ -142,7 +171,7 @@ func (n Noise) countCells(counts map[cell]int, p TableID, rows []store.Row, sign
 	for _, r := range rows {
 		for column, value := range r.Values {
 			if !n.Exempt(p, column) {
-				counts[cell{p, r.Key, column, withoutTimes(value)}] += sign
+				counts[cell{p, r.Key, column, value}] += sign
 			}
 		}
 	}

@@ -41,10 +41,13 @@ func TestUnseenSteps(t *testing.T) {
 		states []string
 		want   string
 	}{
-		"a new row":             {states: []string{"", order}},
-		"an unread place":       {step: Step{Name: "REFRESH v"}, states: []string{order, order}, want: "REFRESH v: it changes nothing that mqlab reads"},
-		"the same row again":    {step: Step{OnlyRows: true}, states: []string{order, order}},
-		"only a time":           {states: []string{`t {"key":"k","at":"2026-03-01T09:07:01Z"}`, `t {"key":"k","at":"$now"}`}},
+		"a new row":          {states: []string{"", order}},
+		"an unread place":    {step: Step{Name: "REFRESH v"}, states: []string{order, order}, want: "REFRESH v: it changes nothing that mqlab reads"},
+		"the same row again": {step: Step{OnlyRows: true}, states: []string{order, order}},
+		"only a time": {
+			states: []string{`t {"key":"k","at":"2026-03-01T09:07:01Z"}`, `t {"key":"k","at":"$now"}`},
+			want:   "t.at: a mask or an exemption covers its change to t.at",
+		},
 		"a lock comes and goes": {states: []string{order, order + `|lock {"key":"l","ttl":1}`, order}},
 		"a removed key that expires": {
 			states: []string{order + `|session {"key":"s","ttl":1}`, order}, want: "session: a mask or an exemption covers its change to session",

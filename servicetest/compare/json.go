@@ -59,7 +59,7 @@ func unquoteBinary(text string) string {
 
 // withTexts returns a copy in which a function has replaced each key and each value.
 func (t Table) withTexts(replace func(string) string) Table {
-	for _, rows := range []*[]store.Row{&t.Before, &t.After, &t.Keyed} {
+	for _, rows := range []*[]store.Row{&t.Before, &t.After, &t.Keyed, &t.Late} {
 		*rows = slices.Clone(*rows)
 		for i, r := range *rows {
 			r.Key, r.Values = replace(r.Key), maps.Clone(r.Values)

@@ -38,7 +38,7 @@ func (c *comparison) compareTimes(twins []*row, r *row) {
 			if r.untouched { // the time of the set-up must not pass for that of the work
 				return twin.times[i].value.Equal(t.value)
 			}
-			return sameDistance(twin.times[i].value, t.value, c.want.Changes, c.got.Changes)
+			return sameDistance(twin.times[i].value, t.value, c.want.spanOf(twin), c.got.spanOf(r))
 		}
 		if !slices.ContainsFunc(twins, fits) {
 			c.addValue(twins[0], r, t.column)

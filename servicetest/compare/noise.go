@@ -177,7 +177,7 @@ func classify(s slot, samples []sample, plain, varied *Changes, sequences []int6
 	followsClock := func(x sample) bool {
 		a, isTime := timeOf(x.plain, plain.Began)
 		b, alsoTime := timeOf(x.varied, varied.Began)
-		return isTime && alsoTime && sameDistance(a, b, plain, varied)
+		return isTime && alsoTime && sameDistance(a, b, plain.whole(), varied.whole())
 	}
 	switch shift := shiftOf(samples); {
 	case s.column == bytesColumn:
@@ -236,7 +236,7 @@ func (o *Changes) isTransaction(text string) bool {
 
 // sameDistance reports whether two times may be equally far from the clock, at some moment of their runs. Two dates
 // may differ only if a day has ended in between, and likewise whole hours and minutes.
-func sameDistance(a, b time.Time, runOfA, runOfB *Changes) bool {
+func sameDistance(a, b time.Time, runOfA, runOfB span) bool {
 	const slack = 2 * time.Second
 	later := b.Sub(a)
 	_, local := runOfA.Began.Zone()

@@ -43,3 +43,17 @@ func (n Noise) EqualAfter(reference, got Stretch) bool {
 		return !isSharedRow
 	})
 }
+
+// Written names the places that have got new rows or values between two looks at a run. A clean-up or an expiry only
+// removes rows.
+func Written(before, after *Changes) (places []string) {
+	lasting := func(rows []store.Row) []store.Row {
+		return slices.DeleteFunc(slices.Clone(rows), func(r store.Row) bool { return r.Expires })
+	}
+	for _, p := range after.Tables.ids() {
+		if store.Without(lasting(after.Tables[p].After), before.Tables[p].After) != nil {
+			places = append(places, p.Name)
+		}
+	}
+	return slices.Compact(places)
+}

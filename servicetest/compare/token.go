@@ -91,16 +91,6 @@ func timeOf(text string, now time.Time) (_ time.Time, ok bool) {
 	return now.Truncate(time.Second), true
 }
 
-// withoutTimes returns a value without its dates and Unix times.
-func withoutTimes(value string) string {
-	for _, t := range slices.Backward(tokensOf(value)) {
-		if _, isTime := timeOf(t.text, time.Time{}); isTime {
-			value = value[:t.from] + value[t.to:]
-		}
-	}
-	return value
-}
-
 // serialOf returns the number at the end of a token, as in INV-0017.
 func serialOf(text string) (int64, bool) {
 	n, err := strconv.ParseInt(text[len(strings.TrimRight(text, digits)):], 10, 64)

@@ -1,7 +1,9 @@
 package compare
 
 import (
+	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/mqlab/mqlab/scenario"
@@ -18,6 +20,26 @@ type Usual struct {
 }
 
 func (t Table) isStored() bool { return t.Kind != scenario.ProbeSent && t.Kind != scenario.ProbeMock }
+
+// OnlyAttempts reports whether some differences may be mere counts of deliveries: a message's first step sets each to 1,
+// and the rest of its work is as it should be.
+func (u Usual) OnlyAttempts(differences []Difference, got *Changes) bool {
+	steps := u.latestSteps()
+	if len(steps) < 2 || !slices.ContainsFunc(steps[1:], u.shows) {
+		return false
+	}
+	first := u.cellsBetween(u.Path[steps[0].Before], u.Path[steps[0].After])
+	changedElsewhere := func(p TableID) bool {
+		return slices.ContainsFunc(slices.Collect(maps.Keys(first)), func(c cell) bool { return c.TableID != p && c.Store == p.Store })
+	}
+	countsAttempts := func(d Difference) bool {
+		times, _ := strconv.Atoi(d.Got) // 0 is no count
+		isRepeated := d.Number != "" && d.Want == "1" && times > 1 && times <= got.Attempts
+		setsIt := func(c cell) bool { return firstSlot(c.TableID, c.column) == d.at && c.value == "1" }
+		return isRepeated && slices.ContainsFunc(slices.Collect(maps.Keys(first)), setsIt) && !changedElsewhere(d.at.TableID)
+	}
+	return !slices.ContainsFunc(differences, func(d Difference) bool { return d.Weight == Harmful && !countsAttempts(d) })
+}
 
 // HasRows reports whether a message leaves rows of its own.
 func (u Usual) HasRows() bool {

@@ -50,6 +50,7 @@ type Agenda struct {
 	Profile  *history.Profile
 	Course   *history.Course // gets Skipped
 	Failed   []string        // the names of the faults that have failed in the last test
+	Seen     plan.Seen       // grows while the faults run
 
 	basic, further []plan.Fault    // planned from the baseline run
 	early          map[string]Turn // the faults that have begun before their turn, by name

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/progress"
@@ -33,21 +34,41 @@ func (r *runner) confirm(ctx context.Context, l link) (*trial, error) {
 	}
 	r.suspect(e)
 	t.Progress(progress.Progress{Phase: progress.Suspected, Name: e.fault.Name, Description: first.Result.Described(), Finding: first.Result})
+	return r.repeat(ctx, e, first)
+}
+
+// repeat returns the result of a fault that has failed once. A loop that counts its turns gets only one for each skip, so
+// work that a store still holds is lost only if it stays undone in many short skips.
+func (r *runner) repeat(ctx context.Context, e *entry, first *trial) (*trial, error) {
+	pace := e.pace.Careful()
+	if isLeftHalfDone(first) {
+		pace = wait.Fine
+	}
+	var recovered *trial // in short skips
 	for range repetitions {
-		again, err := r.try(ctx, e, pace.Careful())
+		again, err := r.try(ctx, e, pace)
 		if errors.Is(context.Cause(ctx), ErrBudget) { // the failure must not pass for a fault that was left out
 			return first, nil
 		}
 		if err != nil {
 			return nil, err
 		}
-		if again.Result.Fails() {
+		switch fails := again.Result.Fails(); {
+		case fails && recovered != nil: // only the long skips lose the work
+			return recovered, nil
+		case fails:
 			r.with(func() { r.confirmed = append(r.confirmed, defectOf(first)) })
 			return first, nil
+		case pace == wait.Fine && again.finishedLate:
+			recovered, pace = again, e.pace.Careful()
 		}
 	}
-	first.Finding = t.judge.Sporadic(first.Finding)
+	first.Finding = r.test.judge.Sporadic(first.Finding)
 	return first, nil
+}
+
+func isLeftHalfDone(t *trial) bool {
+	return t.Result.Outcome == evidence.Lost && slices.ContainsFunc(t.Messages, func(m history.Message) bool { return m.Begun })
 }
 
 func waitedOut(t *trial, patience time.Duration) bool {

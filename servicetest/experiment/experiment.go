@@ -57,6 +57,8 @@ type Test struct {
 	references references
 	judge      judge.Judge
 	known      run.Knowledge
+	started    run.Knowledge // as it was before the survey
+	slow       run.SlowTimers
 	latest     run.Recording // the latest run before the faults
 	lines      lines
 
@@ -98,7 +100,7 @@ func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
 	case blocked:
 		h.Course.Obstacle = o.Error()
 		if h.Course.Stage == history.Complete {
-			h.Course.Stage, h.Course.Untried = history.Faults, nil
+			h.Course.Stage, h.Table = history.Faults, nil
 		}
 		if run, ok := errors.AsType[*runError](err); ok {
 			result.Clues = run.clues
@@ -107,7 +109,7 @@ func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
 		t.findLines(limited, t.known)
 		h.NoLines = t.lines.WhyNone
 	}
-	h.Sites, h.Libraries = t.lines.Sites, t.lines.Libraries
+	h.Sites, h.FirstSites, h.Libraries = t.lines.Sites, t.lines.FirstSites, t.lines.Libraries
 	t.pool.complete(h)
 	h.Course.Started, h.Course.Ended = began, time.Now()
 	return result, nil
@@ -117,8 +119,22 @@ func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
 var errBaseline = errors.New("the baseline run has failed")
 
 func (t *Test) run(ctx context.Context) error {
-	if err := t.survey(ctx); err != nil || stalled(t.latest) {
+	if err := t.survey(ctx); err != nil {
 		return err
+	}
+	if err := t.tryFaults(ctx); !errors.Is(err, errSlowTimer) {
+		return err
+	}
+	if err := t.surveyAgain(ctx); err != nil {
+		return err
+	}
+	return t.tryFaults(ctx)
+}
+
+// tryFaults is all that follows the survey.
+func (t *Test) tryFaults(ctx context.Context) error {
+	if stalled(t.latest) {
+		return nil
 	}
 	if err := requireOneFilter(t.known.Profile.Subscription.Filters); err != nil {
 		return err
@@ -131,8 +147,18 @@ func (t *Test) run(ctx context.Context) error {
 	if !t.known.Profile.Source.Jobs { // a worker has had enough starts before its first fault
 		beside.Go(func() { _, _ = t.references.play(ctx, t.judge.WatchedScript()) }) // the judge gets the result
 	}
-	if err := t.keep(t.measure(ctx)); err != nil || t.latest.End() == nil {
+	known := t.known
+	slowTimers := onceValues(func() (run.SlowTimers, error) { return t.findSlowTimers(ctx, known) })
+	beside.Go(func() { _, _ = slowTimers() }) // see below
+	err := t.keep(t.measure(ctx))
+	if err != nil || t.latest.End() == nil {
 		return err
+	}
+	if t.slow, err = slowTimers(); err != nil {
+		return err
+	}
+	if t.needsLongerHorizon() {
+		return errSlowTimer
 	}
 	t.baselineOutcome = onceValues(func() (evidence.Outcome, error) { return t.compareBaseline(ctx) })
 	t.queue = newQueue(t)
@@ -210,6 +236,7 @@ func (t *Test) foresee(context.Context) error {
 		return err
 	}
 	c := t.latest.History.Course
+	t.queue.agenda.Seen.Hidden = t.judge.HiddenSteps()
 	t.forecast = t.queue.agenda.Forecast(c.Ended.Sub(c.Started) / time.Duration(min(t.pool.worlds, thisMachine().cores)))
 	return nil
 }
@@ -236,10 +263,13 @@ func (t *Test) result() *Result {
 		t.Archive.Batch, t.Archive.Gaps = t.latest, len(h.State.Gaps)
 	}
 	t.queue.complete(h)
-	dropHarmlessSteps(h, verdict.Findings(h))
+	h.State.Gaps, h.State.Untouched = judge.WithGaps(h.State.Gaps, slowTimerGaps(t.slow)), t.judge.Untouched(t.known.Tables)
+	h.Course.Timers = t.slow.Reached
+	findings := verdict.Findings(h)
+	dropHarmlessSteps(h, findings)
 	h.Path, h.Course.Waited = plan.Path(&h.Profile, h.Trials), h.Course.Horizon.Reached
 	if h.Course.Stage == history.Complete && !h.Setup.Replay {
-		h.Course.Untried = plan.Untried(&h.Profile, h.Trials)
+		h.Table = plan.Table(h, findings, t.queue.agenda.Seen)
 	}
 	return result
 }

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/plan"
 	"github.com/mqlab/mqlab/servicetest/progress"
@@ -41,7 +43,7 @@ func TestOnlyALossMakesALongerOutageNeedless(t *testing.T) {
 		outage := &entry{done: make(chan struct{}), trial: &trial{got: run.Recording{Sent: []run.Sent{{}}, Retried: true}}}
 		outage.trial.Result.Outcome = outcome
 		close(outage.done)
-		if got := mayOutlast(outage); got != want {
+		if got := isNeeded(&entry{follows: outage, fault: plan.Fault{Injection: scenario.Injection{Halt: scenario.Strike{How: string(fault.ExtendedOutage.ID)}}}}); got != want {
 			t.Errorf("after the outcome %s: got %t", outcome, got)
 		}
 	}

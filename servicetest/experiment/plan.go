@@ -20,9 +20,14 @@ func (a *Agenda) foresee() []plan.Fault {
 	p.One, p.Many = slices.Clone(p.One), slices.Clone(p.Many) // their moments may get other names, and runs may share them
 	migrate.FaultNames(p, c.Only)
 	migrate.FaultNames(p, c.Accept)
-	crashes, _ := plan.Crashes(p, c)
-	occasional, _ := plan.Occasional(p, c)
-	return slices.Concat(crashes, occasional, a.independent(nil).faults)
+	return slices.Concat(a.searched(), a.independent(nil).faults)
+}
+
+// searched returns the crashes that the search is sure to try.
+func (a *Agenda) searched() []plan.Fault {
+	crashes, _ := plan.Crashes(a.Profile, a.Setup.Choice)
+	occasional, _ := plan.Occasional(a.Profile, a.Setup.Choice)
+	return append(crashes, occasional...)
 }
 
 func (a *Agenda) planBasics() {
@@ -64,6 +69,7 @@ func (a *Agenda) independent(mended []plan.Fault) (all planned) {
 	all.add(plan.Errors(p, c))
 	all.add(plan.Deadlocks(p, c))
 	all.add(plan.InBatches(p, c))
+	afterErrors := len(all.faults)
 	all.add(plan.Resends(p, a.Setup, scenario.HasPlaceholder(a.Scenario.Message)), 0)
 	all.add(slices.Concat(plan.Reorderings(p, c), plan.Later(p, a.Setup)), 0)
 	all.add(plan.Instances(p, c, mended))
@@ -71,9 +77,10 @@ func (a *Agenda) independent(mended []plan.Fault) (all planned) {
 	// These come last, because the program's clock stays ahead.
 	all.add(slices.Concat(plan.LongOutages(p), plan.Dismissals(p), plan.Poisoned(p)), 0)
 	all.add(plan.Hangs(p, c))
-	all.add(plan.Overruns(p), 0)
-	all.add(plan.Flood(p, a.Way.Sending()), 0)
-	return all
+	all.add(slices.Concat(plan.LateRestart(p), plan.Overruns(p), plan.Flood(p, a.Way.Sending())), 0)
+
+	cells, skipped := plan.ForEmptyCells(p, c, a.Seen, slices.Concat(a.searched(), a.Seen.Rare, all.faults))
+	return planned{slices.Insert(all.faults, afterErrors, cells...), all.skipped + skipped}
 }
 
 // after plans the crashes inside rare work, a recovery and a start, and then the independent faults.
@@ -83,6 +90,7 @@ func (a *Agenda) after(s run.Searched) (all planned) {
 		slices.SortStableFunc(s.Recoveries, func(a, b plan.Recovery) int { return a.Point - b.Point })
 		again, mended = plan.SecondKills(a.Profile, s.Starts, s.Recoveries)
 		all.add(plan.Rare(a.Profile, a.Setup.Choice, s.Sample, s.Messages))
+		a.Seen.Rare = slices.Clone(all.faults)
 		all.add(plan.Limit(a.Setup.Choice, again))
 		all.add(plan.AtStartUp(s.Rewrites), 0)
 	}

@@ -38,7 +38,7 @@ type entry struct {
 	known    run.Knowledge
 	early    bool      // comes before its turn, so no other fault may pass it
 	previous *entry    // was queued before this one
-	shorter  *entry    // the outage that shows whether this longer one is worth a try
+	follows  *entry    // shows whether this fault is needed
 	pace     wait.Pace // is chosen when the fault begins
 
 	begun, ran, done chan struct{}
@@ -75,8 +75,9 @@ func (e *entry) finish(t *trial) {
 // trial is a finished fault.
 type trial struct {
 	judge.Finding
-	got      run.Recording // zero if the fault was not tried
-	rechecks []run.Script  // see judge.Judge.Rechecks
+	got          run.Recording // zero if the fault was not tried
+	finishedLate bool          // a timer has done some work of a message
+	rechecks     []run.Script  // see judge.Judge.Rechecks
 }
 
 func notTried(f plan.Fault, why string) *trial { return &trial{Finding: judge.NotTried(f, why)} }
@@ -139,7 +140,14 @@ func (q *queue) EventServer() string    { return q.test.known.EventServer }
 
 func (q *queue) Applies(f plan.Fault) bool {
 	k := &q.test.known
-	return k.Setup.Replay || f.Halt.Kind() != fault.ExtendedOutage || inject.CanExtend(q.test.Scenario.Test.Outage.Std(), k.Clock)
+	switch kind := f.Halt.Kind(); {
+	case k.Setup.Replay:
+	case kind == fault.ExtendedOutage:
+		return inject.CanExtend(q.test.Scenario.Test.Outage.Std(), k.Clock)
+	case kind == fault.LateRestart:
+		return k.Clock.InStep
+	}
+	return true
 }
 
 func (q *queue) Impossible(f plan.Fault) string {
@@ -158,11 +166,8 @@ func (q *queue) Expect(faults []plan.Fault) {
 func (q *queue) Begin(ctx context.Context, f plan.Fault, early bool) (Turn, error) {
 	e := q.add(f)
 	e.early = early
-	for _, earlier := range q.entries {
-		extends := f.Halt.Kind() == fault.ExtendedOutage && earlier.fault.Halt.Kind() == fault.LongOutage
-		if extends && slices.Contains(f.Covers, earlier.fault.Name) {
-			e.shorter = cmp.Or(e.shorter, earlier)
-		}
+	if i := slices.IndexFunc(q.entries, func(earlier *entry) bool { return earlier.fault.Name == f.Follows }); i >= 0 {
+		e.follows = q.entries[i]
 	}
 	q.runner.enqueue(ctx, e)
 	return turn{q, e}, nil
@@ -227,6 +232,9 @@ func (q *queue) Search(ctx context.Context) func() (run.Searched, error) {
 			if opens := len(plan.Opening([]plan.Fault{e.fault})) > 0; opens {
 				q.learnFrom(e)
 			}
+		}
+		if q.test.awaitBaseline() == nil {
+			q.agenda.Seen.Hidden = q.test.judge.HiddenSteps()
 		}
 		q.searched.Sample, q.searched.Messages = sample, messages
 		return q.searched, nil // the runner keeps the errors

@@ -29,8 +29,11 @@ func (r *references) within(ctx context.Context) judge.Reference {
 }
 
 func (r *references) play(ctx context.Context, s run.Script) (run.Recording, error) {
-	if s.Pace == wait.Long {
+	switch s.Pace {
+	case wait.Long:
 		s.Pace = r.paces.quickest("")
+	case wait.Fine: // only a recovery needs that
+		s.Pace = wait.Usual
 	}
 	if !r.seeded {
 		s = s.Edit(func(e *run.Episode) {

@@ -73,21 +73,21 @@ func (r *runner) expect(faults []plan.Fault) {
 }
 
 // isConditional reports whether a fault runs only if another has shown that it is worth a try.
-func isConditional(f plan.Fault) bool { return f.Halt.Kind() == fault.ExtendedOutage }
+func isConditional(f plan.Fault) bool { return f.Follows != "" }
 
 func (r *runner) enqueue(ctx context.Context, e *entry) {
 	e.previous = r.last
 	if r.first.CompareAndSwap(nil, e) {
 		r.running.Go(r.awaitBaseline)
 	}
-	if e.shorter == nil {
+	if e.follows == nil {
 		r.last = e
 		r.with(func() { r.tally.queued, r.waiting = append(r.tally.queued, e.fault), append(r.waiting, e) })
 		r.running.Go(func() { r.work(ctx) })
 		return
 	}
 	r.running.Go(func() {
-		if !mayOutlast(e.shorter) {
+		if !isNeeded(e) {
 			e.finish(nil)
 			return
 		}
@@ -178,15 +178,20 @@ func (r *runner) awaitBaseline() {
 	r.with(func() { r.chains.allow(r.first.Load().known, r.tally.planned()) })
 }
 
-// mayOutlast waits for an outage, and reports whether a longer one can show more. It cannot if the program has given up
-// or has lost its message already.
-func mayOutlast(outage *entry) bool {
-	<-outage.done
-	t := outage.trial
-	if t == nil || t.got.Sent == nil {
+// isNeeded waits for the fault that another follows, and reports whether that other one can show more. A longer outage
+// cannot if the program has given up or has lost its message already.
+func isNeeded(e *entry) bool {
+	<-e.follows.done
+	switch t := e.follows.trial; {
+	case t == nil:
+		return false
+	case t.got.Sent == nil:
 		return true
+	case e.fault.Halt.Kind() == fault.ExtendedOutage:
+		return t.got.Retried && t.Result.Outcome != evidence.Lost
+	default:
+		return !t.Result.Fails() && e.fault.IsNeededAfter(t.Trial.Sequel)
 	}
-	return t.got.Retried && t.Result.Outcome != evidence.Lost
 }
 
 // carryOut finishes a fault after its first run, and ends the test after an error. A fault that has met an obstacle gets it

@@ -73,6 +73,7 @@ func (t *Test) survey(ctx context.Context) error {
 		return err
 	}
 	t.pool.resize(1, 1)
+	t.started = t.known
 	t.reportStep(2, "the first messages")
 	if err := t.keep(t.surveyProgram(ctx)); err != nil {
 		return err

@@ -10,10 +10,11 @@ import (
 // Assumption is a value of --assume: a fact about the user's deployment that rules out some failures.
 type Assumption string
 
-// The assumptions within the hazard errors, which no deployment rules out as a whole. All others are named after a hazard.
+// The assumptions within the hazards errors and crash, which no deployment rules out as a whole. All others are named after a hazard.
 const (
-	DeadLetter  Assumption = "dead-letter"  // the queue keeps a message that the program has given up
-	ShortOutage Assumption = "short-outage" // no outage outlasts the program's retries
+	DeadLetter   Assumption = "dead-letter"   // the queue keeps a message that the program has given up
+	ShortOutage  Assumption = "short-outage"  // no outage outlasts the program's retries
+	QuickRestart Assumption = "quick-restart" // a message comes again soon after a crash
 )
 
 // Assumptions lists all that a user may assume.
@@ -23,14 +24,17 @@ func Assumptions() (all []Assumption) {
 			all = append(all, Assumption(h))
 		}
 	}
-	return append(all, DeadLetter, ShortOutage)
+	return append(all, DeadLetter, ShortOutage, QuickRestart)
 }
 
 // AssumptionAgainst returns the assumption under which a kind of fault does not occur. Use it only for a kind that
 // does not always count; see Choice.Counts.
 func AssumptionAgainst(kind *fault.Kind) Assumption {
-	if kind == fault.ExtendedOutage {
+	switch kind {
+	case fault.ExtendedOutage:
 		return ShortOutage
+	case fault.LateRestart:
+		return QuickRestart
 	}
 	return Assumption(kind.Hazard)
 }

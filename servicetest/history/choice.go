@@ -60,7 +60,7 @@ func (c *Choice) Skips(h fault.Hazard) bool { return slices.Contains(c.Skip, h) 
 // Counts reports whether every failure of a kind counts for the verdict. Otherwise a stuck program is only a condition,
 // and so is harmed work under an assumption; see CountsHarm.
 func (c *Choice) Counts(kind *fault.Kind, p *Profile) bool {
-	if kind == fault.ExtendedOutage {
+	if kind == fault.ExtendedOutage || kind == fault.LateRestart {
 		return c.Insists(kind.Hazard)
 	}
 	shared := kind.Hazard == fault.Instances && p.UsesServer() && !c.Assumes(AssumptionAgainst(kind), p)

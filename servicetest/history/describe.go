@@ -39,8 +39,11 @@ var events = map[*fault.Kind]event{
 	fault.KillWorker:  {"a crash of the child process", "before"},
 	fault.Cut:         {"a broken connection", "before"},
 	fault.Pause:       {"a second instance while the first is held", "before"},
+	fault.Rival:       {"a second instance with other messages while the first is held", "before"},
 	fault.Copy:        {"a second copy of the request while the first is held", "before"},
 	fault.Overrun:     {"a long pause", "before"},
+	fault.LateRestart: {"a crash", "before"},
+	fault.FileOutage:  {"a minute of errors", "from"},
 	fault.FailWrite:   {"an error", "at"},
 	fault.Deadlock:    {"a deadlock", "at"},
 	fault.Alarm:       {"a timeout", "at"},
@@ -77,6 +80,8 @@ func (p *Profile) place(f scenario.Injection, preposition string) string {
 	line := p.One
 	if f.Messages > 1 {
 		line = p.Many
+	} else if f.First {
+		line = p.First
 	}
 	at := PlannedAt(line, f)
 	if at == steps.None {
@@ -154,6 +159,9 @@ func withSuffix(n int) string {
 
 // circumstances completes the description of a fault.
 func circumstances(f scenario.Injection) (text string) {
+	if f.First {
+		text = " of the first message"
+	}
 	if f.Part > 1 {
 		text += fmt.Sprintf(" of message %d", f.Part)
 	}
@@ -178,6 +186,8 @@ func circumstances(f scenario.Injection) (text string) {
 	switch f.Halt.Kind() {
 	case fault.KillTwin:
 		text += ", after which two instances start"
+	case fault.LateRestart:
+		text += ", with a late restart"
 	case fault.OutageKill:
 		text += ", which ends in a crash"
 	}

@@ -15,7 +15,7 @@ const (
 	// File is the name of the history in a test's folder.
 	File = "history.json"
 	// Schema is the version of the file. Package migrate reads the earlier ones.
-	Schema = 3
+	Schema = 4
 )
 
 // JSON writes the history.

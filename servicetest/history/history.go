@@ -20,10 +20,14 @@ type History struct {
 	Trials   []Trial   `json:"trials"` // the baseline run comes first
 	Messages []Message `json:"messages,omitempty"`
 	State    State     `json:"state,omitzero"`
+	// Table is nil unless the test has planned its own faults, and has come to its end.
+	Table Table `json:"table,omitempty"`
 	// Path lists the crash points of a single message in the program's order.
 	Path []Point `json:"path,omitempty"`
 	// Sites holds the source lines of Profile.One, as far as they are known.
 	Sites []Site `json:"sites,omitempty"`
+	// FirstSites is the same for Profile.First.
+	FirstSites []Site `json:"firstSites,omitempty"`
 	// Libraries names the libraries on the stacks of those lines, for an advice that names a setting.
 	Libraries []string `json:"libraries,omitempty"`
 	// NoLines says why there are no sites, although a finding needs them.
@@ -107,8 +111,8 @@ type Course struct {
 	Spent Spent `json:"spent,omitzero"`
 	// Horizon is that of the last look.
 	Horizon Horizon `json:"horizon,omitzero"`
-	// Untried names the distinct units of a message's work at which a crash or an error has not struck.
-	Untried []string `json:"untried,omitempty"`
+	// Timers is the time up to which a run without a fault has let every timer fire, or 0 if that is only the horizon.
+	Timers time.Duration `json:"timers,omitempty"`
 	// CommitWait is how long the baseline run waits for the program's first commit.
 	CommitWait time.Duration `json:"commitWait,omitempty"`
 	// Unconnected is set if the program has run and never connected to the proxy.

@@ -23,6 +23,8 @@ type Profile struct {
 
 	One  moment.Line `json:"one,omitempty"`  // for a single message, without a fault
 	Many moment.Line `json:"many,omitempty"` // for several messages at once
+	// First is One for the first message after the snapshot. It is nil if the test has only one message.
+	First moment.Line `json:"first,omitempty"`
 	// Habits has a moment for each thing that the program keeps doing while it is idle.
 	Habits moment.Line `json:"habits,omitempty"`
 	// Noise has a moment for each log and each kind of telemetry in the whole test.

@@ -34,3 +34,27 @@ func (h *History) FramesAt(position int) []moment.Frame {
 	}
 	return nil
 }
+
+// OfFirstMessage returns the history with the path of the first message in the place of the usual one.
+func (h *History) OfFirstMessage() *History {
+	first := *h
+	first.Profile.One, first.Sites = h.Profile.First, h.FirstSites
+	return &first
+}
+
+// AsMetBy returns the history with the path at which a trial's fault was aimed. The index may be -1.
+func (h *History) AsMetBy(trial int) *History {
+	if trial >= 0 && h.Trials[trial].Fault.First && h.Profile.First != nil {
+		return h.OfFirstMessage()
+	}
+	return h
+}
+
+// LineAt returns the source line of a position in Profile.One, or "".
+func (h *History) LineAt(position int) string {
+	frames := h.FramesAt(position)
+	if len(frames) == 0 {
+		return ""
+	}
+	return frames[min(Telling(h.Sites, frames), len(frames)-1)].String()
+}

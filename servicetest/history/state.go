@@ -9,6 +9,9 @@ type State struct {
 	// Compared names the tables, keys, files and events that a message changes, and that mqlab has compared.
 	Compared []string `json:"compared,omitempty"`
 
+	// Untouched names the tables that no message of the test has changed.
+	Untouched []string `json:"untouched,omitempty"`
+
 	Masks      []string `json:"masks,omitempty"`      // what is not compared literally, and why
 	Erased     []string `json:"erased,omitempty"`     // the places whose work a mere restart erases
 	Supply     int      `json:"supply,omitempty"`     // see scenario.Scenario.Supply
@@ -35,6 +38,10 @@ type Gap struct {
 	Differs bool `json:"differs,omitempty"`
 	// Work is set if the place holds the work of a message, so that only a probe can replace its comparison.
 	Work bool `json:"work,omitempty"`
+	// Log is set if the place is a file that is named like a log.
+	Log bool `json:"log,omitempty"`
+	// Wait is set if a timer changes the place after the horizon. A horizon of this length would include it.
+	Wait time.Duration `json:"wait,omitempty"`
 	// Step names a step of the work whose loss the comparison would not notice. Position is its place in Profile.One.
 	Step     string `json:"step,omitempty"`
 	Position int    `json:"position,omitempty"`

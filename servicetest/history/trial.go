@@ -21,6 +21,8 @@ type Trial struct {
 	After    string `json:"after,omitempty"`    // the instance's last change or ack before the strike
 	// Before is the moment that the last strike has preceded; see Next.
 	Before *moment.Moment `json:"before,omitempty"`
+	// Sequel is set after a single error or a broken connection.
+	Sequel Sequel `json:"sequel,omitempty"`
 	// Covers names the faults that this fault stands for. A failure that is accepted for one of them stays accepted.
 	Covers []string `json:"covers,omitempty"`
 	// Peers names the crashes and the errors between the same two units. Only a test with accepted failures has them.
@@ -35,7 +37,7 @@ type Trial struct {
 	Missed   string `json:"missed,omitempty"` // why the fault has had no effect
 	// KeptOut is set if the first instance has kept the second out. The text is the evidence.
 	KeptOut string `json:"keptOut,omitempty"`
-	// Outage is how long a server was away. Outlasted is set if a request was still open by then.
+	// Outage is how long a server or the program was away. Outlasted is set if a request was still open by then.
 	Outage    time.Duration `json:"outage,omitempty"`
 	Outlasted bool          `json:"outlasted,omitempty"`
 	// StartedInOutage is set if the program was restarted during an outage, and was still running at its end.

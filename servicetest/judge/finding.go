@@ -77,7 +77,12 @@ func (e *experiment) weighed(c comparison, kind *fault.Kind) []compare.Differenc
 	differences := slices.Clone(c.differences)
 	isReordered := kind == fault.Swap || kind == fault.Collide
 	lacksNotes := isReordered && e.usual.OnlyNotesMissing(differences)
+	countsAttempts := c.harm() > 0 && e.usual.OnlyAttempts(differences, e.got.Changes())
 	for i, d := range differences {
+		if countsAttempts && d.Weight == compare.Harmful {
+			differences[i].Weight = compare.Doubtful
+			differences[i].Text += ", which may be a count of the message's deliveries"
+		}
 		if lacksNotes && d.Weight == compare.Harmful {
 			differences[i].Weight = compare.Doubtful
 			differences[i].Text += ", although the rows that the messages update end as usual"

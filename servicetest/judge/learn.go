@@ -46,16 +46,16 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 	if j.hasLostWithoutFault() {
 		return evidence.Lost, nil
 	}
-	if err := requireWork(j.history); err != nil { // no fault may run without work to compare
-		j.baseline = j.dropped(runs)
-		if !j.hasLostWithoutFault() {
-			return "", err
-		}
+	if j.baseline = j.raced(runs); j.hasLostWithoutFault() {
 		state.Gaps = nil
 		return evidence.Lost, nil
 	}
+	if err := requireWork(j.history); err != nil { // no fault may run without work to compare
+		return "", err
+	}
 	open := openTransactions(batch, runs.watched, runs.varied)
 	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.unfollowed(), j.failing(batch, runs), j.usual.RepeatedCalls(), open))
+	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.refusedSteps(&j.history.Profile), j.writtenLogs(&j.history.Profile)))
 	state.Gaps = withSteps(state.Gaps, j.usual.UnseenSteps(j.history.Profile.One))
 	if j.baseline, err = j.compare(batch, reference); err != nil {
 		return "", err
@@ -81,6 +81,12 @@ func (j *Judge) State() (_ history.State, learned bool) {
 	}
 	return j.history.State, true
 }
+
+// HiddenSteps is that of compare.Usual.
+func (j *Judge) HiddenSteps() []int { return j.usual.HiddenSteps() }
+
+// Untouched returns those of some tables that no message changes.
+func (j *Judge) Untouched(tables []string) []string { return j.usual.Untouched(tables) }
 
 // NeedsTicks reports whether some of the program's work stays undone in a few long skips.
 func (j *Judge) NeedsTicks() bool { return j.needsTicks }

@@ -47,18 +47,6 @@ func skippedLog(l moment.Line) string {
 	return ""
 }
 
-// dropped returns the plain reference if it has done some of its messages, and has dropped one that the other reference
-// has done. Two listeners that share a queue by mistake do that. The other way round, the later clock may be the reason.
-func (j *Judge) dropped(runs *faultless) Finding {
-	c := comparison{differences: j.usual.Dropped(runs.varied.Changes(), runs.watched.Changes())}
-	if c.harm() == 0 {
-		return Finding{}
-	}
-	f := j.experimentOf(runs.watched, nil).finding(c)
-	f.Trial.Comparison.Erratic = true
-	return f
-}
-
 // lastQuestion names the request after which the program has given up on a message.
 func lastQuestion(l moment.Line) string {
 	for _, m := range slices.Backward(l) {

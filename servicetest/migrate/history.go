@@ -19,6 +19,7 @@ func (o *oldHistory) upgrade() (*history.History, error) {
 	}
 	h := new(o.History)
 	h.Schema, h.Setup, h.Profile, h.Course, h.State = history.Schema, o.Setup.Setup, o.Profile.Profile, o.Course.Course, o.State.State
+	h.Table = o.Course.table()
 	h.Profile.Process, h.Profile.Guesses = o.Profile.Process.Process, o.Profile.Guesses.Guesses
 	h.Setup.Probes = slices.DeleteFunc(slices.Clone(h.Setup.Probes), isState)
 	h.Setup.Emulated = cmp.Or(h.Setup.Emulated, o.Profile.Process.Untraced) // either way, the tracer may have missed writes
@@ -33,6 +34,21 @@ func (o *oldHistory) upgrade() (*history.History, error) {
 		h.Trials, h.Messages = append(h.Trials, e.Trial), append(h.Messages, e.Messages...)
 	}
 	return h, nil
+}
+
+func (o *historyOfSchema3) upgrade() *history.History {
+	h := new(o.History)
+	h.Schema, h.Course, h.Table = history.Schema, o.Course.Course, o.Course.table()
+	return h
+}
+
+// table returns the only rows that an earlier release has kept: those with an empty cell.
+func (c *courseOfSchema3) table() (t history.Table) {
+	empty := history.Cell{State: history.Empty, Why: "an earlier release has missed this step"}
+	for _, step := range c.Untried {
+		t = append(t, history.Row{Step: step, Position: -1, Crash: empty, Error: empty, Outage: empty, Instances: empty})
+	}
+	return t
 }
 
 // assumeDefaults gives a test the defaults of schema 1: all assumptions except that of a single instance on a shared

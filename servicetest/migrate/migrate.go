@@ -61,7 +61,7 @@ func Outline(text string, findings []evidence.Finding) (*history.History, error)
 func NeedsItsReport(path string) bool {
 	var old oldHistory
 	f, err := textfile.Read(path, mostBytes)
-	return err == nil && json.Unmarshal(f.Data, &old) == nil && old.Schema < history.Schema && old.ranInPlace()
+	return err == nil && json.Unmarshal(f.Data, &old) == nil && old.Schema <= 2 && old.ranInPlace()
 }
 
 func decode(text []byte) (*history.History, error) {
@@ -73,6 +73,10 @@ func decode(text []byte) (*history.History, error) {
 	case history.Schema:
 		h := new(history.History)
 		return h, decodeStrictly(text, h)
+	case 3:
+		var old historyOfSchema3
+		err := decodeStrictly(text, &old)
+		return old.upgrade(), err
 	case 1, 2:
 		var old oldHistory
 		if err := decodeStrictly(text, &old); err != nil {

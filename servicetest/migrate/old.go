@@ -6,10 +6,21 @@ import (
 	"github.com/mqlab/mqlab/servicetest/history"
 )
 
-// These types add the keys of schemas 1 and 2 to the present ones. A field hides the embedded one with the same key.
+// These types add the keys of earlier schemas to the present ones. A field hides the embedded one with the same key.
 
 // dropped is the value of a key that nothing reads any more.
 type dropped = json.RawMessage
+
+// historyOfSchema3 has no table.
+type historyOfSchema3 struct {
+	history.History
+	Course courseOfSchema3 `json:"course"`
+}
+
+type courseOfSchema3 struct {
+	history.Course
+	Untried []string // the steps at which a crash or an error has not struck
+}
 
 type oldHistory struct {
 	history.History
@@ -19,7 +30,7 @@ type oldHistory struct {
 	} `json:"setup"`
 	Profile oldProfile `json:"profile"`
 	Course  struct {
-		history.Course
+		courseOfSchema3
 		Looked            int // counts the trials that the last look has covered
 		Unremoved, Copies dropped
 	} `json:"course"`

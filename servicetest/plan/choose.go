@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/mqlab/mqlab/observe/moment"
-	"github.com/mqlab/mqlab/observe/units"
 	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/timing"
@@ -46,21 +45,6 @@ func firstOfEach(steps moment.Line, wanted func(moment.Moment) bool, key func(mo
 func ChangesWork(p *history.Profile, m moment.Moment) bool { return m.Changes() && !p.Bookkeeping(m) }
 
 func worksBeyondChores(m moment.Moment) bool { return m.Works() && !m.Chore }
-
-// Certain keeps the points whose work comes again for the next message. Rare work and polls need not.
-func Certain(p *history.Profile, steps moment.Line, points []int) (certain []int) {
-	inBatch := units.Count(p.Many)
-	for _, i := range points {
-		m := steps[i]
-		if !worksBeyondChores(m) {
-			continue
-		}
-		if m.Own || forEachMessage(m, inBatch[units.Kind(m)]) {
-			certain = append(certain, i)
-		}
-	}
-	return certain
-}
 
 // forEachMessage reports whether each message causes a moment. times counts the like moments for a batch.
 func forEachMessage(m moment.Moment, times int) bool { return !m.Polled && times >= timing.Several }

@@ -72,9 +72,17 @@ func mayDiffer(m moment.Moment, alike int) bool {
 	return m.Text == "" || m.Text == "COMMIT" // two encrypted requests or two commits look alike, but seldom are
 }
 
-// occasionalSteps returns the steps around the work that not every message causes, such as a
-// snapshot after every fifth message or the commit of a batch.
+// occasionalSteps returns the steps around the occasional work.
 func occasionalSteps(one, many moment.Line) (points []int) {
+	for _, i := range occasionalWork(one, many) {
+		points = append(points, i, min(i+1, len(many)-1))
+	}
+	return slices.Compact(points)
+}
+
+// occasionalWork returns the work that not every message causes, such as a snapshot after every fifth message or the
+// commit of a batch.
+func occasionalWork(one, many moment.Line) (points []int) {
 	kind := func(m moment.Moment) string {
 		words := strings.Fields(cmp.Or(m.Operation, m.Name()))
 		// Under TLS only the size tells two requests apart.
@@ -90,10 +98,10 @@ func occasionalSteps(one, many moment.Line) (points []int) {
 		}
 		if count[kind(m)] < timing.Several && !likeOne(one, many, i) {
 			count[kind(m)] = timing.Several // once is enough
-			points = append(points, i, min(i+1, len(many)-1))
+			points = append(points, i)
 		}
 	}
-	return slices.Compact(points)
+	return points
 }
 
 // likeOne reports whether a relay does for several messages what it does for a single one, so that the search

@@ -29,6 +29,9 @@ func atPart(part int, prefix string, faults []Fault) []Fault {
 		f := &faults[i]
 		f.Part, f.Name = part, prefix+f.Name
 		f.Formerly, f.Covers = "", nil
+		if f.Follows != "" {
+			f.Follows = prefix + f.Follows
+		}
 		f.basic, f.opens = false, false
 	}
 	return faults

@@ -26,7 +26,7 @@ func Errors(p *history.Profile, c history.Choice) (faults []Fault, skipped int) 
 		faults = append(faults, errorAmidSix(p, steps[last]))
 	}
 	faults = append(faults, errorsInTheQueue(p)...)
-	for _, kind := range []*fault.Kind{fault.LoseAnswer, fault.Unavailable, fault.Alarm} {
+	for _, kind := range []*fault.Kind{fault.Unavailable, fault.LoseAnswer, fault.Alarm} {
 		steps := Counted(OwnWork(p), kind)
 		points, more := limit(c, Decisive(steps), timing.MostUnits)
 		faults, skipped = append(faults, atEach(c, failing(kind, 0), steps, points)...), skipped+more

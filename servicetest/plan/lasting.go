@@ -37,27 +37,50 @@ func LongOutages(p *history.Profile) (faults []Fault) {
 	add := func(server string, place Fault) {
 		idle, long, extended := place.as(fault.IdleOutage), place.as(fault.LongOutage), place.as(fault.ExtendedOutage)
 		idle.Name = server + " is away while the program is idle"
-		long.Name = server + " is away during the work"
+		long.Name = server + awayDuringWork
+		extended.Follows = long.Name
 		extended.Name, extended.Covers = server+" is away while the program retries", append(long.Names(), long.Covers...)
 		faults = append(faults, idle, long, extended)
 	}
 	if place, uses := atTheBroker(p, steps); uses { // first, because it leaves the pools intact
-		add("the broker", place)
+		add(theBroker, place)
 		if p.Source.Announces {
 			faults = append(faults, place.as(fault.BrokerShutdown))
 			faults[len(faults)-1].Name = "the broker shuts down in order"
 		}
 	}
-	names := map[string]int{}
-	for _, i := range FirstRequests(p, steps) {
-		name := serverName(p, steps[i])
-		names[name]++
-		add(name+Ordinal(names[name]), likeAnError(at(scenario.Injection{}, steps, i), steps, i))
+	points, names := namedServers(p, steps)
+	for n, i := range points {
+		add(names[n], likeAnError(at(scenario.Injection{}, steps, i), steps, i))
 	}
-	if _, named := names[theQueue]; p.Source.Jobs && !named {
+	if p.Source.Jobs && !slices.Contains(names, theQueue) {
 		add(theQueue, Fault{Injection: scenario.Injection{Halt: onDelivery}})
 	}
 	return faults
+}
+
+// namedServers returns the first request to each server, and a name for that server.
+func namedServers(p *history.Profile, steps moment.Line) (points []int, names []string) {
+	points, uses := FirstRequests(p, steps), map[string]int{}
+	for _, i := range points {
+		name := serverName(p, steps[i])
+		uses[name]++
+		names = append(names, name+Ordinal(uses[name]))
+	}
+	return points, names
+}
+
+// firstOutages names the outages of LongOutages that begin at a step of the work, by its position in Profile.One.
+func firstOutages(p *history.Profile) map[int]string {
+	steps, outages := p.One.Steps(), map[int]string{}
+	points, names := namedServers(p, steps)
+	for n, position := range pick(positionsIn(p.One, steps), points) {
+		outages[position] = names[n] + awayDuringWork
+	}
+	if publish := slices.IndexFunc(p.One, units.Publishes); publish >= 0 {
+		outages[publish] = theBroker + awayDuringWork
+	}
+	return outages
 }
 
 // as returns a fault of another kind at the same place, without a name.
@@ -69,7 +92,7 @@ func (f Fault) as(kind *fault.Kind) Fault {
 	return f
 }
 
-const theQueue = "the queue's server"
+const theQueue, theBroker, awayDuringWork = "the queue's server", "the broker", " is away during the work"
 
 // serverName names the server of a request without its port, which may differ from test to test.
 func serverName(p *history.Profile, m moment.Moment) string {

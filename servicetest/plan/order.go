@@ -11,10 +11,11 @@ import (
 // so every part of a split test needs it.
 func Opening(faults []Fault) []Fault { return allOf(faults, func(f Fault) bool { return f.opens }) }
 
-// ErrorAndRace returns the first error of a database and the first fault with two healthy instances.
+// ErrorAndRace returns the first error of a database, the first 503, and the first fault with two healthy instances. A client
+// may absorb a broken connection, but seldom a 503.
 func ErrorAndRace(faults []Fault) []Fault {
-	brief := allOf(faults, func(f Fault) bool { return !f.Halt.Kind().Lingers() })
-	return append(firstOf(brief, ofHazard(fault.Errors)), firstOf(faults, ofKind(fault.Scale, fault.Twin))...)
+	brief := allOf(faults, func(f Fault) bool { return !f.Halt.Kind().Lingers() && f.Follows == "" })
+	return slices.Concat(firstOf(brief, ofHazard(fault.Errors)), firstOf(brief, ofKind(fault.Unavailable)), firstOf(faults, ofKind(fault.Scale, fault.Twin)))
 }
 
 // Named returns the faults that have some names, and the crashes that must come before such faults.

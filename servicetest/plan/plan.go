@@ -36,9 +36,12 @@ type Fault struct {
 	Covers []string // as above
 	// Spare is set if another fault leads to the same state, or tries the same code.
 	Spare bool
+	// Follows names the fault whose result shows whether this one is needed.
+	Follows string
 
-	basic bool // comes from First
-	opens bool // see Opening
+	basic bool          // comes from First
+	opens bool          // see Opening
+	step  moment.Moment // of rare work
 }
 
 // Wanted reports whether a fault belongs to a test. --only may name a spare fault.
@@ -47,7 +50,7 @@ func (f Fault) Wanted(c history.Choice) bool { return !f.Spare || wantsSpares(c)
 // NeedsFreshWorld reports whether a fault must not follow another in the same world. Further faults are planned from a crash
 // of the search, and a start has more steps when there is more data.
 func (f Fault) NeedsFreshWorld() bool {
-	dependsOnStart := f.Halt.Starting || f.Point > 0
+	dependsOnStart := f.Halt.Starting || f.First || f.Point > 0
 	return f.NeedsOwnWorld() || dependsOnStart
 }
 
@@ -196,6 +199,20 @@ func afterAcks(p *history.Profile) []Fault {
 		{when: buffers, name: "steady traffic, after the ack", at: afterAck, messages: steady, every: every},
 		{when: buffers, name: "steady traffic, after the ack (no. 2)", at: afterAck, messages: steady, every: every},
 	})...)
+}
+
+// LateRestart returns the crash after which finished work comes again much later. It follows the same crash with a quick
+// restart, so that its failure can only be due to the time.
+func LateRestart(p *history.Profile) []Fault {
+	place := Fault{Injection: scenario.Injection{Name: "before the ack", Halt: beforeAck}}
+	if later := unseenAck(p); later != nil {
+		place = later[0].crash
+	} else if !p.Acks() {
+		return nil
+	}
+	f := place.as(fault.LateRestart)
+	f.Name, f.Follows = "a late restart", place.Name
+	return []Fault{f}
 }
 
 func inNewGroup(p *history.Profile, c history.Choice) []Fault {

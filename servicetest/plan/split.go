@@ -2,6 +2,7 @@ package plan
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/history"
@@ -22,7 +23,9 @@ func families() []family {
 	kill := ofKind(fault.Kill)
 	return []family{
 		{20, followsSearch},
-		{14, ofKind(fault.FailWrite)},
+		{14, func(f Fault) bool {
+			return ofKind(fault.FailWrite)(f) || f.Follows != "" && !strings.HasSuffix(f.Follows, awayDuringWork)
+		}},
 		{14, func(f Fault) bool { return kill(f) && !f.basic }},
 		{9, ofKind(fault.Term, fault.TermGroup)},                                           // the judge compares these two
 		{9, ofKind(fault.Scale, fault.Twin, fault.SendAgain, fault.SendAsNew, fault.Copy)}, // see ConditionsLast

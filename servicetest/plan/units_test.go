@@ -125,19 +125,6 @@ func TestOnlyStillFindsAnErrorAtAPing(t *testing.T) {
 	expectNames(t, faults, "error at ;", "")
 }
 
-func TestUnitWithoutACrashIsNamed(t *testing.T) {
-	p, trials := shop(), []history.Trial(nil)
-	errors, _ := Errors(p, history.Choice{})
-	for _, f := range append(search(t, p), errors...) {
-		trials = append(trials, history.Trial{Fault: f.Injection, Where: f.Name})
-	}
-	all := Untried(p, trials)
-	trials[1].Where = ""
-	if got := Untried(p, trials); all != nil || !slices.Equal(got, []string{"COMMIT of INSERT INTO outbox"}) {
-		t.Errorf("the untried units are %q, and then %q", all, got)
-	}
-}
-
 func TestStatementsWithTheSameNameEachGetAnError(t *testing.T) {
 	const debit, credit = "INSERT INTO book VALUES (7)", "INSERT INTO book (id) VALUES (7)"
 	faults, _ := Errors(attributed(slices.Repeat([]string{debit}, 9), []string{credit}), history.Choice{})

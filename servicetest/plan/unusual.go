@@ -105,6 +105,8 @@ func evenlyShared(sample moment.Line, pattern string, usual, messages int) bool 
 	return slices.Equal(slices.Collect(maps.Values(counts)), slices.Repeat([]int{usual}, messages))
 }
 
+const beforeRareWork = "rare work, before "
+
 // around returns crashes before some occurrences of a write for a single message, and after the last.
 func around(m moment.Moment, first, last, messages int) (faults []Fault) {
 	line := slices.Repeat(moment.Line{m}, last)
@@ -112,8 +114,8 @@ func around(m moment.Moment, first, last, messages int) (faults []Fault) {
 		halt := before(moment.Place{Pattern: m.Aim(), Nth: nth})
 		halt.Anew = true
 		f := scenario.Injection{Messages: messages, Halt: halt}
-		AppendStep(&f, "rare work, before ", line, nth-1)
-		faults = append(faults, Fault{Injection: f, Spare: nth >= first+timing.FewAlike-1 && nth < last})
+		AppendStep(&f, beforeRareWork, line, nth-1)
+		faults = append(faults, Fault{Injection: f, step: m, Spare: nth >= first+timing.FewAlike-1 && nth < last})
 	}
 	after := faults[len(faults)-1]
 	after.Name, after.Formerly = "", ""

@@ -1,6 +1,8 @@
 package run
 
 import (
+	"cmp"
+
 	"github.com/mqlab/mqlab/sandbox/probe"
 	"github.com/mqlab/mqlab/servicetest/ledger"
 	"github.com/mqlab/mqlab/servicetest/protect"
@@ -61,7 +63,7 @@ func (r *running) addProtection() {
 func (r *running) addProgram() {
 	e := &r.env
 	r.Clock = &clock.Clock{
-		Clock: e.Clock, Time: e.Time, Fence: e.Fence, Wait: r.Test.Wait.Std(),
+		Clock: e.Clock, Time: e.Time, Fence: e.Fence, Wait: cmp.Or(r.Test.Wait.Std(), r.known.Wait),
 		Ledger: r.Ledger, Profile: r.Profile, Course: r.Course, Progress: r.Progress,
 	}
 	r.Clock.Broker, _ = e.Source.(clock.Broker)

@@ -17,7 +17,7 @@ import (
 // InterimLook is such a look.
 type InterimLook struct {
 	Look
-	Failed bool `json:",omitempty"` // the stores could not be read, so anything may have been amiss
+	Failed bool `json:",omitempty"` // no look fits there, or the stores could not be read, so anything may have been amiss
 
 	trial      *ledger.Trial
 	deliveries int // of the failed message, before the look
@@ -29,30 +29,32 @@ type interim struct {
 	latest InterimLook
 }
 
-// beginsFurtherWork reports whether the program has left a failed message behind, and is about to make a change for the
-// further one. It needs the ledger's lock.
-func beginsFurtherWork(t *ledger.Trial, p *history.Profile, m moment.Moment) bool {
+// beginsFurtherWork reports whether the program is about to make a change for the further message, and whether it has left
+// the failed one behind by then. It needs the ledger's lock.
+func beginsFurtherWork(t *ledger.Trial, p *history.Profile, m moment.Moment) (begins, alone bool) {
 	isSingleError := t.Struck() && t.FaultKind().Error != "" && t.Fault.Messages <= 1
 	hasFurther := t.Fault.Meanwhile > 0 && len(t.Messages) == t.Fed+2 && !p.Source.Requests
 	if !isSingleError || !hasFurther || !m.Changes() {
-		return false
+		return false, false
 	}
 	failed, further := t.Messages[t.Fed], t.Messages[t.Fed+1]
 	if failed.Owed == 0 {
-		return further.Deliveries > 0
+		return further.Deliveries > 0, true
 	}
 	acksLate := p.Source.Commits || p.Rhythm.Timed
 	isBatch := slices.Contains(m.About, failed.Number) && !units.InSQLite(m) // a page also holds earlier messages
-	return acksLate && slices.Contains(m.About, further.Number) && !isBatch
+	return slices.Contains(m.About, further.Number), acksLate && !isBatch
 }
 
-// lookInInterim takes a change, and looks at the stores if it is the first for the further message.
+// lookInInterim takes a change, and looks at the stores if it is the first for the further message since the failed one
+// has last come.
 func (r *running) lookInInterim(ctx context.Context, m moment.Moment) {
 	var now InterimLook
 	var numbers []string
 	r.Ledger.With(func(records *ledger.Records) {
-		if t := records.Current; beginsFurtherWork(t, r.Profile, m) {
-			now.trial, now.deliveries = t, t.Messages[t.Fed].Deliveries
+		t := records.Current
+		if begins, alone := beginsFurtherWork(t, r.Profile, m); begins {
+			now.trial, now.deliveries, now.Failed = t, t.Messages[t.Fed].Deliveries, !alone
 			numbers = ledger.Numbers(ledger.MessagesOf(records.Trials))
 		}
 	})
@@ -61,13 +63,15 @@ func (r *running) lookInInterim(ctx context.Context, m moment.Moment) {
 	}
 	r.interim.Lock()
 	defer r.interim.Unlock()
-	if r.interim.latest.trial == now.trial {
+	if latest := &r.interim.latest; latest.trial == now.trial && latest.deliveries == now.deliveries {
 		return
 	}
-	ctx, release := r.holdForLook(ctx)
-	defer release()
-	look, err := r.look(ctx)
-	now.Look, now.Failed = look, err != nil
+	if !now.Failed {
+		ctx, release := r.holdForLook(ctx)
+		defer release()
+		look, err := r.look(ctx)
+		now.Look, now.Failed = look, err != nil
+	}
 	now.Numbers = numbers[:len(numbers)-1]
 	r.interim.latest = now
 }

@@ -20,7 +20,8 @@ import (
 // Knowledge is what earlier runs have learned about the program. It is a plain value, which no run changes. To save it, use
 // encoding/gob, because JSON leaves out some fields of a moment.
 type Knowledge struct {
-	First int64 // the number of the first message in every run
+	First int64         // the number of the first message in every run
+	Wait  time.Duration // replaces the usual horizon, for a slow timer
 
 	// These are known after the first start.
 	Setup   history.Setup
@@ -40,6 +41,7 @@ type Knowledge struct {
 	LastLine    moment.Line   // the latest moments without a fault
 	EventServer string        // see probes.Prober
 	Erased      []string      // the places that the survey's restart has emptied
+	Tables      []string      // of the program's databases
 	Edits       harm.Usual
 	Tallies     []string // see upkeep.tallies
 }
@@ -49,7 +51,7 @@ func (k Knowledge) Surveyed() bool { return k.Ledger != nil }
 
 // knowledge returns what a closed run has learned.
 func (r *running) knowledge() (k Knowledge, err error) {
-	k = Knowledge{First: r.known.First, Setup: *r.Setup, Starts: r.Supervisor.Knowledge(), Loading: r.Supervisor.Loading()}
+	k = Knowledge{First: r.known.First, Wait: r.known.Wait, Setup: *r.Setup, Starts: r.Supervisor.Knowledge(), Loading: r.Supervisor.Loading()}
 	r.Ledger.With(func(records *ledger.Records) { k.Groups = slices.Collect(maps.Keys(records.Contact.Groups)) })
 	if !r.Ledger.HasMessages() {
 		return k, nil
@@ -60,9 +62,9 @@ func (r *running) knowledge() (k Knowledge, err error) {
 	if r.data != nil {
 		k.Edits = r.data.Guard.Usual()
 	}
-	k.Tallies, k.Erased = r.known.Tallies, r.known.Erased
+	k.Tallies, k.Erased, k.Tables = r.known.Tallies, r.known.Erased, r.known.Tables
 	if !r.known.Surveyed() { // all runs that are compared must leave out the same
-		k.Tallies, k.Erased = r.upkeep.tallies(), r.erased
+		k.Tallies, k.Erased, k.Tables = r.upkeep.tallies(), r.erased, r.Done.Latest().Tables()
 	}
 	if k.Footprint = r.known.Footprint; k.Footprint == nil {
 		k.Footprint, err = r.Done.Save()

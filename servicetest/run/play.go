@@ -199,6 +199,7 @@ func (r *running) conclude(ctx context.Context, restart bool) (err error) {
 		return r.Prober.LookAtLast(ctx)
 	}
 	defer r.Waiter.SetPace(r.recording.Script.Pace)()
+	atRest, unseen := r.look(ctx)
 	settle := r.Injector.Settle
 	if restart || r.Profile.Guesses.Deferred {
 		settle = r.Injector.LastLook
@@ -210,7 +211,9 @@ func (r *running) conclude(ctx context.Context, restart bool) (err error) {
 		return err
 	}
 	look, err := r.look(ctx)
-	look.Gaps = append(look.Gaps, r.unseenServers()...)
+	if look.Gaps = append(look.Gaps, r.unseenServers()...); unseen == nil {
+		look.NoteRest(&atRest.Changes)
+	}
 	r.recording.Looks = append(r.recording.Looks, look)
 	return err
 }
@@ -286,11 +289,16 @@ func (r *running) start(ctx context.Context) error {
 			return history.Obstaclef("%w; its last line: %s", o.Err, last)
 		}
 	}
-	if err == nil && r.Scenario.Supply() == 1 { // no lead-in keeps the rest of the start out of the message's path
+	if err == nil && r.aimsAtFirstMessage() { // no lead-in keeps the rest of the start out of the message's path
 		r.Waiter.Quiet(ctx, timing.ShortPatience(r.Profile), timing.LeastQuiet)
 	}
 	r.watch.begin()
 	return err
+}
+
+func (r *running) aimsAtFirstMessage() bool {
+	f := r.recording.Script.Episodes[0].Fault
+	return r.Scenario.Supply() == 1 || f != nil && f.First
 }
 
 // UnsteadyError is the obstacle of a program that has stalled although no fault had struck.

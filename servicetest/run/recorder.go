@@ -10,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/observe/units"
 	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/ledger"
 	"github.com/mqlab/mqlab/servicetest/plan"
@@ -57,9 +58,6 @@ func (rec *Recorder) History() *history.History {
 			h.Messages = append(h.Messages, rec.message(r, m))
 		}
 	})
-	if h.Course.Stage == history.Complete && !h.Setup.Replay {
-		h.Course.Untried = plan.Untried(&h.Profile, h.Trials)
-	}
 	return h
 }
 
@@ -76,10 +74,21 @@ func addContact(h *history.History, r *ledger.Records) {
 func (rec *Recorder) trial(t *ledger.Trial) history.Trial {
 	trial := t.Trial
 	trial.Unmarked, trial.Timeline = maps.Clone(t.Unmarked), history.Timeline{}
+	if kind := t.FaultKind(); t.Before != nil && (kind == fault.FailWrite || kind == fault.Cut) {
+		trial.Sequel = plan.SequelOf(rec.Profile, *t.Before, t.Recovery, struckNumber(t))
+	}
 	if len(rec.Setup.Choice.Accept) > 0 {
 		trial.Peers = plan.Peers(rec.Profile, &trial, t.Line)
 	}
 	return trial
+}
+
+// struckNumber returns the message at which a fault was aimed, or "" if it had several.
+func struckNumber(t *ledger.Trial) string {
+	if t.Fault.Messages > 1 || t.Fed >= len(t.Messages) {
+		return ""
+	}
+	return t.Messages[t.Fed].Number
 }
 
 // message returns the evidence about a message.

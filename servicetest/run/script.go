@@ -52,6 +52,9 @@ func Sending(messages ...Message) Script { return Script{Episodes: []Episode{{Me
 
 // Injecting returns the script of an experiment. supply is that of the scenario.
 func Injecting(f plan.Fault, k Knowledge, supply int) Script {
+	if f.First {
+		return Script{Episodes: []Episode{{Fault: &f}}}
+	}
 	return Script{Episodes: []Episode{{Messages: leadIn(k, supply), Fault: &f}}}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/servicetest/history"
+	"github.com/mqlab/mqlab/servicetest/plan"
 	"github.com/mqlab/mqlab/servicetest/run/wait"
 	"github.com/mqlab/mqlab/servicetest/timing"
 )
@@ -91,8 +92,12 @@ func Measure(ctx context.Context, w World, k Knowledge, pace wait.Pace) (learned
 		if err := r.warmUp(ctx); err != nil {
 			return err
 		}
+		first := plan.Seamless(r.Profiler.LineFrom(0))
 		if err := r.Profiler.ObserveFresh(ctx); err != nil {
 			return err
+		}
+		if r.Scenario.Supply() != 1 {
+			r.Profile.First = r.Profiler.Attributed(first)
 		}
 		r.Injector.End(r.faultless())
 		err := r.conclude(ctx, false)
@@ -123,10 +128,10 @@ func Sample(ctx context.Context, w World, k Knowledge, size int) (Recording, err
 
 // Lines is what FindLines has found so far.
 type Lines struct {
-	Sites     []history.Site
-	Libraries []string
-	WhyNone   string
-	Samples   []moment.Line
+	Sites, FirstSites []history.Site
+	Libraries         []string
+	WhyNone           string
+	Samples           []moment.Line
 }
 
 // FindLines looks for the source lines of a message's path, and adds its result to that of earlier calls.
@@ -137,7 +142,7 @@ func FindLines(ctx context.Context, w World, k Knowledge, found *Lines) (Recordi
 		}
 		r.Lines.Samples = found.Samples
 		found.Sites, found.WhyNone = r.Lines.Find(ctx, r.Profile.One)
-		found.Samples, found.Libraries = r.Lines.Samples, r.Lines.Libraries
+		found.Samples, found.Libraries, found.FirstSites = r.Lines.Samples, r.Lines.Libraries, r.Lines.OfFirstMessage(ctx)
 		return nil
 	})
 }

@@ -16,6 +16,12 @@ const (
 	longShare = 3
 	// LongestEarlySkip bounds a skip during the first SweeperWait, in which each skip stops short of a known lease.
 	LongestEarlySkip = SweeperWait / skipShare
+	// SlowestTimer outlasts a daily job.
+	SlowestTimer = 25 * time.Hour
+	// LongestOwnHorizon bounds the horizon that mqlab chooses for a slow timer, because every fault must wait that long.
+	LongestOwnHorizon = 3 * time.Hour
+	// MostCoastingSkips bounds the skips by which the time after the horizon doubles.
+	MostCoastingSkips = 32
 	// IdleWait is the length from which a pause in real time is reported, if the program and its servers are idle.
 	IdleWait = 3 * time.Second
 )
@@ -24,6 +30,14 @@ const (
 func SmallSkip(usual, passed time.Duration) time.Duration {
 	if passed < SweeperWait {
 		return min(usual, tickSkip)
+	}
+	return usual
+}
+
+// FineSkip is SmallSkip for a loop that waits a second in each turn.
+func FineSkip(usual, passed time.Duration) time.Duration {
+	if passed < SweeperWait {
+		return time.Second
 	}
 	return usual
 }

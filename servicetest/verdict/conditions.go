@@ -129,6 +129,8 @@ func (v *view) conditionOfKind(t *history.Trial, c *cause) string {
 	switch kind {
 	case fault.ExtendedOutage:
 		return "an outage is shorter than " + retriedFor(t)
+	case fault.LateRestart:
+		return "a message comes again well within " + terse(t.Outage) + " of a crash"
 	case fault.Overrun:
 		return slowCondition(t, c, v.Profile)
 	}

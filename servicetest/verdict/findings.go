@@ -99,6 +99,10 @@ func (t Test) judgeAll(experiments ...*history.Experiment) (findings []finding) 
 
 // judge returns the worst finding of all views.
 func (t Test) judge(e *history.Experiment) finding {
+	if e.Trial.Fault.First && t.Profile.First != nil {
+		t.Profile = new(*t.Profile)
+		t.Profile.One = t.Profile.First
+	}
 	views := t.views(e)
 	worst := views[0].finding()
 	for _, v := range views[1:] {

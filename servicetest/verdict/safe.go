@@ -18,7 +18,7 @@ type Omissions struct {
 	Different  []string // the places that differ after the faults, without counting as a failure
 	Undecided  []string // the faults after which a message's fate is unknown
 	Untried    []string // the faults that would count and apply to the program
-	Missed     []string // the units of work at which no crash or no error has struck
+	Missed     []string // the rows of the table that have an empty cell
 
 	// Unaccepted names each omission that the user has not chosen, as --waive takes it.
 	Unaccepted []string
@@ -41,8 +41,8 @@ func OmissionsOf(h *history.History, findings []evidence.Finding) Omissions {
 		*list = with(*list, item)
 		unchosen(kind + ": " + item)
 	}
-	for _, unit := range h.Course.Untried {
-		add(&o.Missed, "missed", unit)
+	for _, row := range h.Table.Incomplete() {
+		add(&o.Missed, "missed", row.Name())
 	}
 	for _, gap := range h.State.Gaps {
 		switch {

@@ -36,7 +36,7 @@ func TestSafeNeedsACompleteAccount(t *testing.T) {
 
 func TestEachOmissionHasItsOwnWaiver(t *testing.T) {
 	h := &history.History{
-		Course: history.Course{Untried: []string{"COMMIT"}},
+		Table: history.Table{{Step: "COMMIT", Crash: history.Cell{State: history.Empty}}},
 		State: history.State{Gaps: []history.Gap{
 			{Place: "carts"}, {Place: "refunds", Differs: true}, {Place: "search:9200", Probed: true, Reached: true},
 		}},

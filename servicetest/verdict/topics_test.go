@@ -43,11 +43,13 @@ func TestEachOmissionHasATopic(t *testing.T) {
 		change  func(*history.History)
 		finding evidence.Finding
 	}{
-		topicLeftOut:        {change: func(h *history.History) { h.Course.Shortened = true }},
-		topicUncompared:     {change: func(h *history.History) { h.State.Gaps = []history.Gap{{Place: "orders"}} }},
-		topicUnseenStep:     {change: func(h *history.History) { h.State.Gaps = []history.Gap{{Place: "orders", Step: "NOTIFY"}} }},
-		topicDifferent:      {change: func(h *history.History) { h.State.Gaps = []history.Gap{{Place: "orders", Differs: true}} }},
-		topicMissed:         {change: func(h *history.History) { h.Course.Untried = []string{"COMMIT"} }},
+		topicLeftOut:    {change: func(h *history.History) { h.Course.Shortened = true }},
+		topicUncompared: {change: func(h *history.History) { h.State.Gaps = []history.Gap{{Place: "orders"}} }},
+		topicUnseenStep: {change: func(h *history.History) { h.State.Gaps = []history.Gap{{Place: "orders", Step: "NOTIFY"}} }},
+		topicDifferent:  {change: func(h *history.History) { h.State.Gaps = []history.Gap{{Place: "orders", Differs: true}} }},
+		topicMissed: {change: func(h *history.History) {
+			h.Table = history.Table{{Step: "COMMIT", Crash: history.Cell{State: history.Empty}}}
+		}},
 		topicTolerated:      {finding: evidence.Finding{Outcome: evidence.Lost, Warning: true, Tolerated: "--allow"}},
 		topicUndecided:      {finding: evidence.Finding{Outcome: evidence.Inconclusive, Warning: true}},
 		topicUntried:        {finding: evidence.Finding{Outcome: evidence.NotTried}},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/observe/moment"
+	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/history"
 )
 
@@ -98,11 +99,17 @@ func (v *view) report(f *finding, t *history.Trial, d *diagnosis) {
 	v.reportUnder(v.conditionOf(t, d.cause), f, d)
 }
 
+// keepMarkers is the advice for a program that recognizes a duplicate only after a quick restart.
+const keepMarkers = "keep the marker of a finished message for longer than the program can be down, such as for a week"
+
 // reportUnder is report with a given condition.
 func (v *view) reportUnder(under condition, f *finding, d *diagnosis) {
 	worse := *f
 	worse.Outcome, worse.Cause, worse.Reason, worse.About = d.outcome, d.word, d.sentence(), &d.about
 	worse.advice = advice{usual: d.advice, remedy: d.remedy, ignorable: d.ignorable}
+	if v.trial.FaultKind() == fault.LateRestart && d.outcome == evidence.Duplicated {
+		worse.advice = advice{usual: keepMarkers}
+	}
 	v.excuse(&worse, d.cause, under)
 	worse.Probe = v.probeShowing(d.cause)
 	if Gravity(&worse.Finding) > Gravity(&f.Finding) {

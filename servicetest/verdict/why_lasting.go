@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/mqlab/mqlab/evidence"
@@ -118,16 +119,16 @@ func whyFailureStays(t *history.Trial, bad *history.Message) *diagnosis {
 
 // whyDropped returns the diagnosis of a loss that the trial's trouble or backlog explains, or nil.
 func whyDropped(t *history.Trial, m *history.Message) *diagnosis {
-	if m.Work.StoredFirst {
-		return nil
-	}
 	refused := m.Work.Erred && t.Refusals > 0
 	neverInterrupted := m.Work.Survived && !m.Redelivered
 	switch kind := t.FaultKind(); {
+	case kind == fault.FileOutage && refused:
+		return gaveUp.saying(strings.Replace(gaveUp.reason, "a server was away", kind.Error, 1)).detailed(terse(t.Outage.Round(time.Second)))
 	case kind == fault.LongOutage && refused:
 		return gaveUp.detailed(terse(t.Outage.Round(time.Second)))
 	case kind == fault.ExtendedOutage && refused:
 		return gaveUp.detailed(retriedFor(t))
+	case m.Work.StoredFirst:
 	case kind == fault.AlwaysFail:
 		return lostWithPoison.detailed("acknowledged without its work,")
 	case kind == fault.Backlog && neverInterrupted:

@@ -115,12 +115,16 @@ func (p *Profiler) LineFrom(position int) moment.Line {
 
 // Attribute marks the background in the lines of the profile.
 func (p *Profiler) Attribute() {
-	one, many := units.Attribute(p.Profile.One, p.Profile.Habits), units.Attribute(p.Profile.Many, p.Profile.Habits)
-	p.Profile.One = units.Order(p.Background.Periodic.mark(one, 1))
-	p.Profile.Many = p.WithoutPeriodicJobs(many)
+	p.Profile.One = p.Attributed(p.Profile.One)
+	p.Profile.Many = p.WithoutPeriodicJobs(units.Attribute(p.Profile.Many, p.Profile.Habits))
 	if p.Profile.Source.Jobs {
 		p.Profile.Lag = plan.AfterTheWork(p.Profile)
 	}
+}
+
+// Attributed marks the background in the line of a single message.
+func (p *Profiler) Attributed(one moment.Line) moment.Line {
+	return units.Order(p.Background.Periodic.mark(units.Attribute(one, p.Profile.Habits), 1))
 }
 
 // WithoutPeriodicJobs marks the periodic jobs of a line as background.

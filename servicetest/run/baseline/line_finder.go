@@ -54,7 +54,7 @@ func WantsLines(h *history.History, findings []evidence.Finding) bool {
 	case s.Choice.Dry:
 		return findings[0].Outcome == evidence.Once
 	}
-	if slices.ContainsFunc(h.State.Gaps, func(g history.Gap) bool { return g.Step != "" }) {
+	if slices.ContainsFunc(h.State.Gaps, func(g history.Gap) bool { return g.Step != "" }) || len(h.Table.Incomplete()) > 0 {
 		return true
 	}
 	for i, f := range findings {
@@ -78,8 +78,7 @@ func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []histor
 	if err := l.Waiter.Retire(ctx); err != nil {
 		return nil, "the program could not be stopped for the extra run that finds them: " + err.Error()
 	}
-	code := l.Code
-	reader := stacks.NewReader(code, l.phase)
+	reader := stacks.NewReader(l.Code, l.phase)
 	defer reader.Close()
 	l.Supervisor.ReadStacks(launch.NewStacks(reader))
 
@@ -104,7 +103,20 @@ func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []histor
 	l.over.Store(true)
 	l.Libraries = reader.Libraries()
 	l.Supervisor.Terminate(limited, l.Supervisor.Latest())
-	return Quote(ctx, Unwrap(path, found), Tree{Roots: code, Hide: l.Ledger.Hide}), whyNone
+	return l.quote(ctx, path, found), whyNone
+}
+
+// OfFirstMessage returns the sites of Profile.First, after Find. No second sample can confirm them.
+func (l *LineFinder) OfFirstMessage(ctx context.Context) []history.Site {
+	if len(l.Samples) == 0 {
+		return nil
+	}
+	found, _ := Match(l.Profile.First, []moment.Line{l.Samples[0], l.Samples[0]})
+	return l.quote(ctx, l.Profile.First, found)
+}
+
+func (l *LineFinder) quote(ctx context.Context, path moment.Line, found []history.Site) []history.Site {
+	return Quote(ctx, Unwrap(path, found), Tree{Roots: l.Code, Hide: l.Ledger.Hide})
 }
 
 func (l *LineFinder) phase() stacks.Phase {

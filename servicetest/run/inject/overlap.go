@@ -115,6 +115,24 @@ func (a *attempt) Race(ctx context.Context) error {
 	return a.part(ctx, timing.Woken(a.Profile, false))
 }
 
+func (a *attempt) Compete(ctx context.Context) error {
+	_, second, err := a.startSecond(ctx)
+	if err != nil {
+		return err
+	}
+	if !a.awaitSecond(ctx) {
+		return a.keptOut(ctx)
+	}
+	if err := a.sendMeanwhile(ctx); err != nil {
+		return err
+	}
+	if a.until(ctx, forSecond, timing.Reaction+timing.HandOver(a.Profile), func() bool { return second.Used }) {
+		a.awaitTurn(ctx, never)
+	}
+	a.release()
+	return a.part(ctx, timing.Woken(a.Profile, false))
+}
+
 // awaitSecond waits for the start of an instance that a held instance may block.
 func (a *attempt) awaitSecond(ctx context.Context) (admitted bool) {
 	second := a.Supervisor.Latest()

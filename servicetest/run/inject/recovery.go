@@ -6,6 +6,7 @@ import (
 
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/ledger"
+	"github.com/mqlab/mqlab/servicetest/run/clock"
 	"github.com/mqlab/mqlab/servicetest/sources"
 	"github.com/mqlab/mqlab/servicetest/timing"
 )
@@ -17,6 +18,16 @@ func (a *attempt) Reap(ctx context.Context) error {
 	a.Prober.Look(ctx)
 	a.left = a.Prober.Times(ledger.Last(a.trial))
 	return nil
+}
+
+func (a *attempt) StayDown(ctx context.Context) error {
+	if !a.Clock.Facts().InStep {
+		a.miss("time cannot skip, because " + a.Profile.Clock.Why)
+		return nil
+	}
+	down := a.Clock.Horizon()
+	a.Ledger.With(func(*ledger.Records) { a.trial.Outage = down })
+	return a.Loop.Step(ctx, "a late restart", clock.Horizon, down)
 }
 
 func (a *attempt) Resume(ctx context.Context) error {

@@ -22,6 +22,8 @@ const (
 	Small
 	// Long has only a few skips. It counts only if nothing comes of them; see ErrStirred.
 	Long
+	// Fine lets a loop turn once for each second. It only confirms a loss.
+	Fine
 )
 
 // Careful returns the pace at which a suspected failure is repeated.
@@ -92,6 +94,8 @@ type pacer struct {
 // skip turns the usual skip into that of the pace. silence is the part of passed since the program's latest work.
 func (p *pacer) skip(usual, passed, silence time.Duration) time.Duration {
 	switch w := p.waiter; {
+	case w.pace == Fine:
+		return timing.FineSkip(usual, passed)
 	case w.pace == Small:
 		return timing.SmallSkip(usual, passed)
 	case w.pace == Long && w.Clock.Facts().InStep:
@@ -154,4 +158,20 @@ func (w *Waiter) skipEach(ctx context.Context, skips ...time.Duration) error {
 		return loop.Skip(clock.Horizon, skips[now.Skips]).After(w.roundTrip())
 	}})
 	return err
+}
+
+// Coast lets some time pass for the resting program, and does not restart it. The skips are as long as its clients
+// tolerate, unless that would take too many.
+func (w *Waiter) Coast(ctx context.Context, length time.Duration) (alive bool, _ error) {
+	skip := min(w.Known.Tolerated, length)
+	if length > timing.MostCoastingSkips*skip {
+		skip = length
+	}
+	program, ahead := w.Supervisor.Latest(), w.Course.Ahead
+	for w.Course.Ahead-ahead < length {
+		if err := w.skipEach(ctx, max(skip, time.Second)); err != nil || program.Ended() || !w.Clock.Facts().InStep {
+			return false, err
+		}
+	}
+	return true, nil
 }

@@ -131,8 +131,9 @@ func (s *settle) next(now loop.State) loop.Action {
 		return loop.Stop()
 	}
 	skip := loop.Skip(clock.Horizon, min(s.stride, left+time.Second).Truncate(time.Second))
+	isSmall := s.pace == Small || s.pace == Fine
 	// Small skips share a round trip as long as they add up to no more than a usual one.
-	if sinceTrip := (passed - s.paused).Truncate(time.Second); s.pace == Small && sinceTrip+s.stride <= s.Stride(passed) {
+	if sinceTrip := (passed - s.paused).Truncate(time.Second); isSmall && sinceTrip+s.stride <= s.Stride(passed) {
 		return skip
 	}
 	return skip.After(s.gap(now))

@@ -134,7 +134,7 @@ func reportOf(text []byte) (*history.History, *report.Document, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	h.Setup.Choice.Only, h.Course.Untried = nil, nil
+	h.Setup.Choice.Only, h.Table = nil, nil
 	test, err := testreport.Open(h, "runs")
 	if err != nil {
 		return nil, nil, err

@@ -15,7 +15,7 @@ import (
 // trouble is the state of a fault in which a server or the broker misbehaves.
 type trouble struct {
 	now      fault.Trouble   // 0 before the trouble and after it
-	server   string          // that is absent; empty for the broker
+	server   string          // that is absent, or a file; empty for the broker
 	usual    map[string]bool // the kinds of writes that a message gets without a fault
 	poisoned *Message
 }
@@ -52,6 +52,9 @@ type announcer interface{ AnnounceShutdown() }
 func (t *target) absent() {
 	r := t.records
 	switch {
+	case r.Current.FaultKind() == fault.FileOutage:
+		r.Current.trouble.server = t.at.Database()
+		t.instance.Process.Fail(t.at.Thread)
 	case t.at.Verb == moment.Send:
 		if t.at.Thread != 0 {
 			t.instance.fail(t.at)
@@ -117,7 +120,7 @@ func endpoint(m moment.Moment) string {
 // troubles makes a request fail if the trial's trouble applies to it.
 func (t *Trial) troubles(m moment.Moment, by *Instance) bool {
 	if m.Verb != moment.Send {
-		return false
+		return t.failsFile(m, by)
 	}
 	if t.turnsAway(m.Target) {
 		by.fail(m)
@@ -131,6 +134,16 @@ func (t *Trial) troubles(m moment.Moment, by *Instance) bool {
 	}
 	t.Refusals++
 	t.note(history.Moment{Instance: by.ID, Status: "disturbed"}, "fault", "refused "+m.Label())
+	return true
+}
+
+// failsFile makes a write fail if the trial keeps its file away.
+func (t *Trial) failsFile(m moment.Moment, by *Instance) bool {
+	isWrite := m.Thread != 0 && m.Target != ""
+	if !isWrite || !t.turnsAway(m.Database()) {
+		return false
+	}
+	by.Process.Fail(m.Thread)
 	return true
 }
 

@@ -162,3 +162,13 @@ func (t table) traceOf(number string) trace {
 	}
 	return tr
 }
+
+// Tables names the tables and the collections.
+func (s Snapshot) Tables() (names []string) {
+	for _, p := range inOrder(s) {
+		if t := s[p]; t.Store != "" && t.Kind != scenario.ProbeRedis && t.Kind != scenario.ProbeMock {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}

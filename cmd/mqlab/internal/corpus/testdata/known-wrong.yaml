@@ -103,3 +103,15 @@ retry-doubles-capped-points:
 own-api-pop:
   line: none
   why: The request that fetches a job precedes its path, so it has no line.
+write-behind:
+  line: 'write_behind.py:38'
+  why: The timer's statement names no message, so the write before it stands in.
+refused-for-every-order:
+  says: PASSED
+  why: mqlab sees that the server refuses the statement, but the program may mean to try an optional write.
+usage-log:
+  says: PASSED
+  why: mqlab cannot tell the records of a file from the lines of a log.
+inbox-counts-attempts:
+  says: PASSED
+  why: A count of deliveries looks like a quantity that was raised twice.

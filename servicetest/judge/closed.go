@@ -1,0 +1,74 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/mqlab/mqlab/observe/moment"
+	"github.com/mqlab/mqlab/observe/units"
+	"github.com/mqlab/mqlab/sandbox/store"
+	"github.com/mqlab/mqlab/servicetest/history"
+	"github.com/mqlab/mqlab/servicetest/plan"
+	"github.com/mqlab/mqlab/servicetest/run"
+	"github.com/mqlab/mqlab/servicetest/timing"
+)
+
+// A reference must not leave anything open, because every experiment would leave it open too.
+
+// refusedSteps returns a gap for each write that a server has refused for every message.
+func (j *Judge) refusedSteps(p *history.Profile) (gaps []history.Gap) {
+	all := slices.Concat(p.First, p.One, p.Many)
+	for _, m := range p.One {
+		succeeds := func(o moment.Moment) bool { return !o.Failed && o.Code == m.Code && units.Kind(o) == units.Kind(m) }
+		if !m.Failed || !plan.ChangesWork(p, m) || slices.ContainsFunc(all, succeeds) {
+			continue
+		}
+		step := cmp.Or(m.Operation, m.Label())
+		if _, table := units.Table(m); !j.test().Exempts(cmp.Or(table, step)) {
+			why := fmt.Sprintf("the server has refused %q for every message, so that work is never done", step)
+			gaps = WithGaps(gaps, []history.Gap{{Place: cmp.Or(table, step), Why: why}})
+		}
+	}
+	return gaps
+}
+
+// writtenLogs returns a gap for each file that gets lines for the messages, and that is named like a log. The program never
+// reads it, so a crash beside such a write is sure to lose or repeat a line. No fault needs to show that.
+func (j *Judge) writtenLogs(p *history.Profile) (gaps []history.Gap) {
+	inBatch := units.Count(p.Many)
+	for _, m := range slices.Concat(p.First, p.One, p.Many) {
+		isForMessages := m.Numbers != nil || inBatch[units.Kind(m)] >= timing.Several
+		if !m.Log || m.Verb != "write" || !isForMessages {
+			continue
+		}
+		if place := store.Family(m.Target); !j.test().Exempts(place) && !j.test().Ignores(m.Target) {
+			const why = "the program writes there for its messages, so a crash can lose or repeat a line. It is named like a log"
+			gaps = WithGaps(gaps, []history.Gap{{Place: place, Why: why, Log: true}})
+		}
+	}
+	return gaps
+}
+
+// raced returns a reference that lacks work which the other one has done, or zero. If only the varied one lacks it, and
+// for all messages, its later clock may be the reason.
+func (j *Judge) raced(runs *faultless) Finding {
+	if f := j.lacking(runs.watched, runs.varied); f.Messages != nil {
+		return f
+	}
+	f := j.lacking(runs.varied, runs.watched)
+	if !slices.ContainsFunc(f.Messages, func(m history.Message) bool { return m.Differences == nil }) {
+		return Finding{}
+	}
+	return f
+}
+
+func (j *Judge) lacking(reference, other run.Recording) Finding {
+	c := comparison{differences: j.usual.Lacking(other.Changes(), reference.Changes())}
+	if c.harm() == 0 {
+		return Finding{}
+	}
+	f := j.experimentOf(reference, nil).finding(c)
+	f.Trial.Comparison.Erratic = true
+	return f
+}
