@@ -30,6 +30,7 @@ type testCase struct {
 
 	name, folder string
 	known        *knownWrong
+	generated    *program // nil for a case of a cases.yaml
 	only         []string // the faults to record; nil if the case is not being recorded
 }
 

@@ -28,6 +28,7 @@ type result struct {
 	failures       []string // those that count, each as HAZARD/CAUSE
 	defects        []defect // those that count
 	conditions     []string // hazards
+	reasons        []string // the summary, and a sentence for each defect that counts
 	faults, starts int
 	cost           cost
 	remembered     bool // an earlier run has saved it
@@ -62,6 +63,16 @@ func defectsOf(d *report.Document, test string) (all []defect) {
 	return all
 }
 
+func reasonsOf(d *report.Document, t *report.Test) []string {
+	reasons := []string{t.Summary}
+	for _, found := range d.Defects(t.Name) {
+		if found.Fails() {
+			reasons = append(reasons, cmp.Or(found.Description, found.Fault)+": "+found.Reason)
+		}
+	}
+	return reasons
+}
+
 func resultOf(verdict string, d *report.Document) result {
 	r := result{verdict: verdict}
 	t := d.Test
@@ -70,6 +81,7 @@ func resultOf(verdict string, d *report.Document) result {
 	}
 	if t != nil {
 		r.conditions, r.starts, r.defects = t.Conditions, t.Starts, defectsOf(d, t.Name)
+		r.reasons = reasonsOf(d, t)
 		if t.Outcome == assert.Held && verdict != tooSlow { // the exit code of PASSED depends on the flags
 			r.verdict = report.Passing(t.Partial || t.Dry)
 		}
@@ -165,7 +177,9 @@ const (
 	broken     status = "BROKEN" // the case could not run
 )
 
-func (s status) fails() bool { return s == wrong || s == fixed || s == broken }
+func (s status) fails() bool {
+	return slices.Contains([]status{wrong, fixed, broken, wrongSafe, falseAlarm}, s)
+}
 
 // compare returns the status of a case, and a remark for the developer.
 func compare(c testCase, r result) (s status, remark string) {

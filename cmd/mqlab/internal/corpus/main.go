@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -12,6 +13,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"sync"
 	"syscall"
 )
@@ -26,11 +28,13 @@ var (
 	record = flag.Bool("record", false, "record the cases of "+faultsFile+" again")
 	again  = flag.Bool("again", false, "run the cases even if their results are remembered")
 	old    = flag.String("old", "", "time the cases beside the executable at `PATH`")
+	seed   = flag.String("generate", "", "run the generated programs of `SEED` instead of the cases; numbers choose some")
 )
 
 func main() {
 	flag.Usage = func() {
 		fmt.Fprintln(os.Stderr, "Usage: go run ./cmd/mqlab/internal/corpus [FLAG...] [CASE|PATTERN|FOLDER...] [-- FLAG OF MQLAB...]")
+		fmt.Fprintln(os.Stderr, "       go run ./cmd/mqlab/internal/corpus [FLAG...] -generate SEED [NUMBER...] [-- FLAG OF MQLAB...]")
 		flag.PrintDefaults()
 	}
 	args, flags := os.Args[1:], []string(nil)
@@ -52,18 +56,16 @@ func command(patterns, flags []string) error {
 	if _, missing := os.Stat(testdata); err != nil || missing != nil {
 		return fmt.Errorf("find the cases: %w; run this command in the root of the repository", errors.Join(err, missing))
 	}
-	cases, err := chosen(testdata, patterns)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	cases, err := chosen(ctx, testdata, patterns)
 	if err != nil {
 		return err
 	}
 	if *list {
-		for _, c := range cases {
-			fmt.Printf("%-8s %-35s %s\n", c.folder, c.name, c.Truth)
-		}
+		printList(cases)
 		return nil
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
 	mqlab, remove, err := executable(ctx)
 	defer remove()
 	if err != nil {
@@ -73,7 +75,7 @@ func command(patterns, flags []string) error {
 	if *old != "" {
 		return benchmark(ctx, r, *old, cases)
 	}
-	if whole := len(patterns) == 0 && !*quick && !*record && *repeat == 1; whole {
+	if whole := len(patterns) == 0 && !*quick && !*record && *seed == "" && *repeat == 1; whole {
 		if r.memory, err = memoryOf(mqlab); err != nil {
 			return err
 		}
@@ -81,8 +83,24 @@ func command(patterns, flags []string) error {
 	return runAll(ctx, r, slices.Repeat(cases, *repeat))
 }
 
-// chosen returns the cases that the patterns, -quick and -record ask for.
-func chosen(testdata string, patterns []string) ([]testCase, error) {
+func printList(cases []testCase) {
+	for _, c := range cases {
+		if c.generated != nil {
+			fmt.Printf("%-20s %-8s %s\n", c.name, c.Truth.Verdict, c.generated.Description)
+		} else {
+			fmt.Printf("%-8s %-35s %s\n", c.folder, c.name, c.Truth)
+		}
+	}
+}
+
+// chosen returns the cases that the patterns, -generate, -quick and -record ask for.
+func chosen(ctx context.Context, testdata string, patterns []string) ([]testCase, error) {
+	if *seed != "" {
+		if _, err := strconv.ParseUint(*seed, 10, 64); err != nil || *quick || *record || *old != "" {
+			return nil, errors.New("-generate needs a number, and cannot be combined with -quick, -record or -old")
+		}
+		return generate(ctx, testdata, *seed, patterns)
+	}
 	cases, err := load(os.DirFS(testdata))
 	if err != nil {
 		return nil, err
@@ -126,9 +144,12 @@ func find(name string) (string, error) {
 	return filepath.Abs(path)
 }
 
-const row = "%-6s %-35s %6v %6v %7v  %v\n"
+const (
+	row    = "%-42s %6v %6v %7v  %v\n"
+	indent = "         " // of the lines below a row
+)
 
-func printHeading() { fmt.Printf(row, "", "case", "faults", "starts", "seconds", "mqlab says") }
+func printHeading() { fmt.Printf(row, "       case", "faults", "starts", "seconds", "mqlab says") }
 
 func runAll(ctx context.Context, r runner, cases []testCase) error {
 	printHeading()
@@ -148,11 +169,32 @@ func runAll(ctx context.Context, r runner, cases []testCase) error {
 	for _, s := range statuses {
 		n[s]++
 	}
+	if *seed != "" {
+		summary, err := summarizeGenerated(cases, n)
+		fmt.Println(summary)
+		return cmp.Or(context.Cause(ctx), err)
+	}
 	fmt.Printf("%d of %d right, %d known to be wrong\n", n[right]+n[lucky]+n[fixed], len(cases), n[stillWrong])
 	if slices.ContainsFunc(statuses, status.fails) {
 		return fmt.Errorf("%d wrong, %d broken, %d fixed but still listed", n[wrong], n[broken], n[fixed])
 	}
 	return context.Cause(ctx)
+}
+
+// judge returns the status of a case that has run or has failed to, and a remark for the developer.
+func judge(c testCase, said result, failure error) (status, string) {
+	switch p := c.generated; {
+	case p == nil && failure != nil:
+		return broken, failure.Error()
+	case p == nil:
+		return compare(c, said)
+	case failure != nil:
+		return broken, failure.Error() + "\n" + indent + p.explain(said)
+	case p.compare(said) == right:
+		return right, ""
+	default:
+		return p.compare(said), p.explain(said)
+	}
 }
 
 // runOne runs a case and prints its lines.
@@ -168,24 +210,21 @@ func runOne(ctx context.Context, r runner, c testCase) (status, result) {
 	if err == nil {
 		said, err = r.result(ctx, c, dir)
 	}
-	s, remark := compare(c, said)
-	if err != nil {
-		s, remark = broken, err.Error()
-	}
+	s, remark := judge(c, said, err)
 	var faults, starts any = said.faults, said.starts
 	if said.starts == 0 { // only the report of a whole test has the counts
 		faults, starts = "-", "-"
 	}
-	lines := fmt.Sprintf(row, s, c.name, faults, starts, int(said.cost.Seconds), said)
+	lines := fmt.Sprintf(row, fmt.Sprintf("%-6s %s", s, c.name), faults, starts, int(said.cost.Seconds), said)
 	if remark != "" {
-		lines += "         " + remark + "\n"
+		lines += indent + remark + "\n"
 	}
 	switch {
 	case said.remembered:
-		lines += "         remembered from an earlier run; -again repeats it\n"
+		lines += indent + "remembered from an earlier run; -again repeats it\n"
 		_ = os.Remove(dir) // it is empty
-	case s.fails():
-		lines += "         see " + filepath.Join(dir, logFile) + "\n"
+	case s.fails(), c.generated != nil && s != right:
+		lines += indent + "see " + filepath.Join(dir, logFile) + "\n"
 	case *keep == "":
 		_ = os.RemoveAll(dir) // the folder is temporary
 	}

@@ -55,7 +55,7 @@ func (r runner) result(ctx context.Context, c testCase, dir string) (result, err
 }
 
 func (r runner) run(ctx context.Context, c testCase, dir string) (result, error) {
-	if err := os.CopyFS(dir, os.DirFS(filepath.Join(r.testdata, c.folder))); err != nil {
+	if err := r.copyPrograms(c, dir); err != nil {
 		return result{}, fmt.Errorf("copy the programs: %w", err)
 	}
 	env, err := portVariables("DB", "HTTP", "OTLP", "PSP", "REDIS", "SMTP")
@@ -91,6 +91,13 @@ func (r runner) run(ctx context.Context, c testCase, dir string) (result, error)
 		return said, err
 	}
 	return r.record(c, dir, said)
+}
+
+func (r runner) copyPrograms(c testCase, dir string) error {
+	if p := c.generated; p != nil {
+		return os.WriteFile(filepath.Join(dir, p.File), []byte(p.Source), 0o644)
+	}
+	return os.CopyFS(dir, os.DirFS(filepath.Join(r.testdata, c.folder)))
 }
 
 func portVariables(names ...string) (env []string, err error) {
