@@ -34,6 +34,9 @@ jobs:
           - cycles
           - twins
           - web
+        include:
+          - folder: generated
+            arguments: -generate ${{ github.run_id }} # a new seed each night
     steps:
       - uses: actions/checkout@v6
       # The tests take MongoDB and RabbitMQ 4 from conda-forge.
@@ -43,7 +46,7 @@ jobs:
           docker run --rm --init --privileged --env CGO_ENABLED=0 --volume "$PWD:/checkout:ro" --volume ~/cases:/cases
           --volume ~/micromamba:/usr/local/bin/micromamba:ro golang:1.26-bookworm
           bash -c 'cp -R /checkout /clone && cd /clone && scripts/install-brokers.sh &&
-          go run ./cmd/mqlab/internal/corpus -keep /cases ${{ matrix.folder }}'
+          go run ./cmd/mqlab/internal/corpus -keep /cases ${{ matrix.arguments || matrix.folder }}'
       - if: failure()
         run: sudo tar -czf cases.tar.gz -C ~ cases
       - if: failure()
