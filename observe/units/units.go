@@ -5,8 +5,7 @@
 //
 //   - A poll that reports no changed row counts as empty, even if a trigger has fired, and the reading of a view counts as a
 //     query.
-//   - A file that is named like a log is work only if the program or a probe reads it. A read through a daemon or a hard
-//     link is missed.
+//   - A file that is named like a log gets faults only if the program or a probe reads it. Otherwise it rules out SAFE.
 package units
 
 import (

@@ -195,3 +195,12 @@ func outageNotes(h *history.History) (s sentences) {
 	}
 	return s
 }
+
+func logsOf(h *history.History) (files []string) {
+	for _, gap := range h.State.Gaps {
+		if gap.Log {
+			files = append(files, gap.Place)
+		}
+	}
+	return files
+}

@@ -148,6 +148,7 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Changes:     changes,
 		Compared:    t.compared(),
 		Table:       t.table(),
+		Logs:        logsOf(h),
 		Scope:       t.scope(),
 		Notes:       t.Notes(),
 		Guesses:     guesses(&h.Profile),

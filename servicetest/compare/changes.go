@@ -71,35 +71,33 @@ type Changes struct {
 	Bodies       []string  // of the samples among them
 	Began, Ended time.Time // on the program's clock
 	Rested       time.Time `json:",omitzero"` // when the program had finished its messages; zero if that is unknown
-	Processes    []int     // the program's process and thread IDs
-	Sessions     []int     // the IDs of its connections to databases
-	Writes       []store.Writes
-	Unread       []string // the servers and files of which some part could not be read
-	Offsets      []int64  // of the last delivery from each partition, sorted
-	Files        []string // the general names of all that the program has changed on its way, its starts included
-	Removed      []string // those of Files that it has removed or renamed
-	Puts         []Put    // all of them, of which Tables has only the last to each URL
-	Attempts     int      // the most deliveries or calls that any message has had
-	Moved        []string // the paths to which it has renamed the file of a message
+	// LateWork is set if a row of a message has come, changed or gone since then.
+	LateWork  bool  `json:",omitempty"`
+	Processes []int // the program's process and thread IDs
+	Sessions  []int // the IDs of its connections to databases
+	Writes    []store.Writes
+	Unread    []string // the servers and files of which some part could not be read
+	Offsets   []int64  // of the last delivery from each partition, sorted
+	Files     []string // the general names of all that the program has changed on its way, its starts included
+	Removed   []string // those of Files that it has removed or renamed
+	Puts      []Put    // all of them, of which Tables has only the last to each URL
+	Attempts  int      // the most deliveries or calls that any message has had
+	Moved     []string // the paths to which it has renamed the file of a message
 }
 
 // NoteRest takes a look from the time at which the program had finished its messages, before it settled.
 func (o *Changes) NoteRest(atRest *Changes) {
 	o.Rested = atRest.Ended
-	for p, t := range o.Tables {
+	isOfMessage := func(r store.Row) bool { return !r.Expires && o.soleMention(r) != "" }
+	for _, p := range placesOf(o, atRest) {
+		t, changed := o.Tables[p]
 		t.Late = store.Without(t.After, atRest.Tables[p].After)
-		o.Tables[p] = t
-	}
-}
-
-// HasLateWork reports whether a row of a message was stored after Rested.
-func (o *Changes) HasLateWork() bool {
-	for _, t := range o.Tables {
-		if slices.ContainsFunc(t.Late, func(r store.Row) bool { return o.soleMention(r) != "" }) {
-			return true
+		if changed {
+			o.Tables[p] = t
 		}
+		gone := store.Without(atRest.Tables[p].After, t.After)
+		o.LateWork = o.LateWork || slices.ContainsFunc(slices.Concat(t.Late, gone), isOfMessage)
 	}
-	return false
 }
 
 // span is a time on the program's clock.

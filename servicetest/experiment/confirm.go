@@ -38,10 +38,10 @@ func (r *runner) confirm(ctx context.Context, l link) (*trial, error) {
 }
 
 // repeat returns the result of a fault that has failed once. A loop that counts its turns gets only one for each skip, so
-// work that a store still holds is lost only if it stays undone in many short skips.
+// work is lost only if it stays undone in many short skips.
 func (r *runner) repeat(ctx context.Context, e *entry, first *trial) (*trial, error) {
 	pace := e.pace.Careful()
-	if isLeftHalfDone(first) {
+	if first.Result.Outcome == evidence.Lost {
 		pace = wait.Fine
 	}
 	var recovered *trial // in short skips
@@ -65,10 +65,6 @@ func (r *runner) repeat(ctx context.Context, e *entry, first *trial) (*trial, er
 	}
 	first.Finding = r.test.judge.Sporadic(first.Finding)
 	return first, nil
-}
-
-func isLeftHalfDone(t *trial) bool {
-	return t.Result.Outcome == evidence.Lost && slices.ContainsFunc(t.Messages, func(m history.Message) bool { return m.Begun })
 }
 
 func waitedOut(t *trial, patience time.Duration) bool {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -357,6 +358,33 @@ func TestAPublishThatIsNeverCommittedIsLost(t *testing.T) {
 				h := f.history(t)
 				if got := failures(h); got["baseline run"] != c.cause || h.State.Gaps != nil {
 					t.Errorf("the failures are %v, and the gaps %v", got, h.State.Gaps)
+				}
+			})
+		})
+	}
+}
+
+func TestALaterMessageCannotStandForTheFirst(t *testing.T) {
+	for name, work := range map[string]func(*runtest.Process){
+		"creates a row": func(p *runtest.Process) {
+			if !p.Has("wallets", "ada") {
+				p.Insert("wallets", "ada")
+			}
+		},
+		"sets a flag": func(p *runtest.Process) { p.Replace("plan", "paid") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			handle := func(p *runtest.Process, id string) {
+				if !p.Has("done", id) {
+					p.Insert("done", id)
+					work(p)
+				}
+				p.Ack()
+			}
+			withProgram(t, handle, func(t *testing.T, f *fakeTest) {
+				got := slices.Collect(maps.Keys(failures(f.history(t))))
+				if !slices.ContainsFunc(got, func(name string) bool { return strings.HasPrefix(name, "first message, before") }) {
+					t.Errorf("the failures are %q", got)
 				}
 			})
 		})

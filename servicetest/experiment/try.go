@@ -101,7 +101,7 @@ func (r *runner) evaluate(ctx context.Context, e *entry, script run.Script, got 
 	if err == nil && t.paces.isRuledOut(script.Pace) {
 		return r.play(ctx, e, script)
 	}
-	done := &trial{got: got, finishedLate: got.End() != nil && got.Changes().HasLateWork()}
+	done := &trial{got: got, finishedLate: got.End() != nil && got.Changes().LateWork}
 	if err == nil {
 		done.Finding, err = r.judge(ctx, e, got)
 	}

@@ -100,7 +100,7 @@ func FirstRequests(p *history.Profile, steps moment.Line) []int {
 func LastStatements(steps moment.Line) (points []int) {
 	changes := Distinct(steps, func(m moment.Moment) bool {
 		statement := m.SQL && !m.Commits()
-		return statement && m.Changes()
+		return statement && m.Changes() && !m.Failed // a server that refuses a statement never runs it
 	})
 	for _, u := range units.Of(steps) {
 		own := slices.DeleteFunc(u.Positions, func(i int) bool { return !slices.Contains(changes, i) })

@@ -144,7 +144,7 @@ func ownSteps(p *history.Profile, hidden []int) (own, shown []int) {
 // workByKind returns the positions of the work in a line. A statement that has changed no row differs from one that has.
 func workByKind(p *history.Profile, l moment.Line) map[string][]int {
 	positions := map[string][]int{}
-	for i, kind := range units.Kinds(l) {
+	for i, kind := range units.Kinds(steady(p, l)) {
 		if m := l[i]; isWork(p, m) && !m.Provisional {
 			kind += fmt.Sprint(m.Unchanged || m.Failed)
 			positions[kind] = append(positions[kind], i)
@@ -164,8 +164,7 @@ func isWork(p *history.Profile, m moment.Moment) bool {
 	case m.Reads:
 		return table != "" && !catalogue.MatchString(m.Operation)
 	}
-	holdsWork := units.MayHoldWork(m) || units.InSQLite(m)
-	return units.Publishes(m) || units.BeginsChange(m) && holdsWork
+	return units.Publishes(m) || units.BeginsChange(m) && !scratch(m)
 }
 
 func (r tableRow) ofFirstMessage() tableRow {

@@ -69,7 +69,7 @@ func errorReplyTo(m moment.Moment) *fault.Kind {
 	switch isStatement := m.SQL && !m.Commits(); {
 	case m.HTTP():
 		return fault.Unavailable
-	case isStatement && m.Changes():
+	case isStatement && m.Changes() && !m.Failed:
 		return fault.Deadlock
 	}
 	return nil

@@ -101,11 +101,11 @@ func conditionTopics(findings []evidence.Finding) (topics []string) {
 	return topics
 }
 
-// conditionTopic names the hazard of a condition. Under a hazard that always counts, only a message that the program has
-// given up can be a condition.
+// conditionTopic names the hazard of a condition. Under any other hazard that always counts than a crash, only a message
+// that the program has given up can be a condition.
 func conditionTopic(f *evidence.Finding) string {
 	hazard := fault.Hazard(f.Hazard)
-	if hazard.Condition() == "" {
+	if hazard.Condition() == "" && f.How != string(fault.LateRestart.ID) {
 		hazard = fault.Errors
 	}
 	return "Condition: " + string(hazard)

@@ -30,7 +30,7 @@ func (a *Tester) initCommand() *cobra.Command {
 	var f testFlags
 	flags := f.flags()
 	c := &cobra.Command{Use: "init [FLAGS OF A TEST] [-- COMMAND...]", DisableFlagsInUseLine: true, Short: "write a first " + ConfigFile,
-		Long:    "init saves the flags and the command of a `mqlab test` in " + ConfigFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does. An existing file is never changed.\n`mqlab test --help-all` lists the flags.",
+		Long:    "init saves the flags and the command of a `mqlab test` in " + ConfigFile + ". Without arguments, init writes\nan example to edit. init learns missing flags as test does, and finds the log files in a dry run.\nAn existing file is never changed. `mqlab test --help-all` lists the flags.",
 		Example: "  mqlab init\n  mqlab init --message 'task-{n}' -- python3 consumer.py",
 	}
 	c.RunE = exit.Interruptible(func(ctx context.Context, command []string) error {
@@ -52,6 +52,9 @@ func (a *Tester) initCommand() *cobra.Command {
 			}
 			checked := f // complete reads the message's file, and fills in defaults
 			if err := checked.complete(); err != nil {
+				return err
+			}
+			if err := a.ignoreLogs(ctx, checked, flags); err != nil {
 				return err
 			}
 			f.driver, f.probes = checked.driver, checked.probes

@@ -86,11 +86,11 @@ cases:
     run: orders --server redis -- python top_up.py
   inbox-swept-by-turns:
     why: A message is acknowledged once it is in the inbox, and every 60th turn of the loop finishes what is left there.
-    truth: {verdict: SAFE}
+    truth: {verdict: SAFE, conditions: [broker]}
     run: COUNTS= orders -- python inbox.py
   inbox-counts-attempts:
     why: The inbox counts the deliveries, and the payment is booked once.
-    truth: {verdict: SAFE}
+    truth: {verdict: SAFE, conditions: [broker]}
     run: COUNTS=1 orders -- python inbox.py
   retried-batch-skips-the-count:
     why: When a batch is tried again, its orders are no longer new, so the account is not counted. The next order would hide that.
@@ -98,5 +98,5 @@ cases:
     run: BUG=1 on_postgres -- python batch.py
   retried-batch-skips-the-count-fixed:
     why: Each batch counts the account's orders.
-    truth: {verdict: SAFE, conditions: [poison]}
+    truth: {verdict: SAFE, conditions: [poison, broker]}
     run: on_postgres -- python batch.py
