@@ -190,7 +190,7 @@ func isNeeded(e *entry) bool {
 	case e.fault.Halt.Kind() == fault.ExtendedOutage:
 		return t.got.Retried && t.Result.Outcome != evidence.Lost
 	default:
-		return !t.Result.Fails() && e.fault.IsNeededAfter(t.Trial.Sequel)
+		return !plan.IsFailure(t.Result) && e.fault.IsNeededAfter(t.Trial.Sequel)
 	}
 }
 

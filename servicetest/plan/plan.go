@@ -39,9 +39,10 @@ type Fault struct {
 	// Follows names the fault whose result shows whether this one is needed.
 	Follows string
 
-	basic bool          // comes from First
-	opens bool          // see Opening
-	step  moment.Moment // of rare work
+	basic   bool          // comes from First
+	opens   bool          // see Opening
+	variant bool          // of the fault that it follows, so it is needed whenever that has passed
+	step    moment.Moment // of rare work
 }
 
 // Wanted reports whether a fault belongs to a test. --only may name a spare fault.
@@ -211,7 +212,7 @@ func LateRestart(p *history.Profile) []Fault {
 		return nil
 	}
 	f := place.as(fault.LateRestart)
-	f.Name, f.Follows = "a late restart", place.Name
+	f.Name, f.Follows, f.variant = "a late restart", place.Name, true
 	return []Fault{f}
 }
 

@@ -81,17 +81,23 @@ func (e results) cellOf(n need) history.Cell {
 
 // withoutTrial returns the cell of a fault that has not run. The error that it follows may have made it needless.
 func (e results) withoutTrial(f Fault) history.Cell {
-	if i := e.trialOf(f.Follows); i >= 0 && (e.findings[i].Fails() || !f.IsNeededAfter(e.Trials[i].Sequel)) {
+	if i := e.trialOf(f.Follows); i >= 0 && !f.IsNeededAfter(e.Trials[i].Sequel) {
 		return e.resultOf(i, ruleNothingMore)
+	}
+	if slices.ContainsFunc(e.findings, IsFailure) {
+		return history.Cell{State: history.Untried, Fault: f.Name, Why: "it waits for the cure of another fault's failure"}
 	}
 	return history.Cell{State: history.Empty, Fault: f.Name, Why: "mqlab has no fault for it"}
 }
+
+// IsFailure reports whether a finding rules out SAFE by its harm. The faults that follow it would only show that harm again.
+func IsFailure(f evidence.Finding) bool { return f.Fails() || f.Tolerated != "" }
 
 func (e results) resultOf(trial int, rule string) history.Cell {
 	t, f := &e.Trials[trial], &e.findings[trial]
 	cell := history.Cell{State: history.Cleared, Fault: t.Fault.Name, Why: rule}
 	switch {
-	case f.Fails(), f.Tolerated != "":
+	case IsFailure(*f):
 		cell.State, cell.Why = history.Failed, f.Reason
 	case f.Condition != "":
 		cell.State, cell.Why = history.Conditional, f.Condition

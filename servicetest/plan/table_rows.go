@@ -171,7 +171,7 @@ func (r tableRow) ofFirstMessage() tableRow {
 	r.Occasion = history.FirstMessage
 	for _, f := range []*Fault{&r.crash, &r.failure} {
 		f.First, f.Formerly, f.Fallbacks = true, "", nil // a further message would not come to this step
-		f.Name = r.named(f.Name)
+		f.Name, f.Follows, f.variant = r.named(f.Name), f.Name, true
 	}
 	r.nextCrash = r.named(r.nextCrash)
 	return r
@@ -225,5 +225,6 @@ func appendOffPath(rows []tableRow, p *history.Profile, r tableRow) []tableRow {
 func (r tableRow) derive(place Fault, kind *fault.Kind, prefix string) Fault {
 	f := place.as(kind)
 	f.Name, f.Meanwhile, f.Covers = r.named(prefix+r.Step), 0, append(r.failure.Names(), r.failure.Covers...)
+	f.Follows, f.variant = "", false
 	return f
 }

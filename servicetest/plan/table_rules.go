@@ -127,10 +127,10 @@ func sharesMessages(p *history.Profile) bool { return !p.Source.Commits && !p.So
 
 // IsNeededAfter reports whether a fault can show more than the harmless one that it follows.
 func (f Fault) IsNeededAfter(sequel history.Sequel) bool {
-	switch kind := f.Halt.Kind(); {
-	case kind == fault.LateRestart:
+	switch {
+	case f.variant:
 		return true
-	case kind.Trouble == fault.Absence:
+	case f.Halt.Kind().Trouble == fault.Absence:
 		return sequel != history.NothingMore
 	}
 	return sequel == history.TriedAgain

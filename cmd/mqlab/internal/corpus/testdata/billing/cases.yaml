@@ -9,7 +9,7 @@ prepare: |
   KAFKA=127.0.0.1:$OTLP_PORT $JAVA -XX:ArchiveClassesAtExit=classes.jsa -Dspring.context.exit=onRefresh \
     -Dspring.kafka.admin.auto-create=false shop.Billing >logs/archive.log
   billing() {
-    kafka --topic orders --group billing --create postings --timeout 150s --key 'order-{n}' \
+    kafka --topic orders --group billing --create postings --timeout 150s --ignore logs --key 'order-{n}' \
       --message '{"eventId":"created-{n}","type":"created","orderId":"order-{n}","customer":"acme","amount":100}' \
       --probe "${PROBE:-$PG: SELECT order_id FROM posting}" -- $JAVA -XX:SharedArchiveFile=classes.jsa shop.Billing
   }

@@ -2,7 +2,7 @@
 prepare: |
   start_production; mock_provider
   saga() {
-    rabbitmq --queue payments --request "POST http://127.0.0.1:$HTTP_PORT/orders" \
+    rabbitmq --queue payments --ignore logs --request "POST http://127.0.0.1:$HTTP_PORT/orders" \
       --message '{"order": "order-{n}", "country": "'"$1"'"}' "${@:2}" -- python saga.py all
   }
   shipped() { saga DE --probe "$PG: SELECT id FROM orders WHERE state = 'completed'" --probe "$PG: SELECT order_id FROM shipments"; }

@@ -6,7 +6,7 @@ prepare: |
   MOVED="$PG: SELECT order_id FROM movements"
   stock() {
     start_production "${LINK:-}"
-    kafka --topic orders --group stock --create stock-events --create orders.dlq "$@" -- "${START:-$STOCK}"
+    kafka --topic orders --group stock --create stock-events --create orders.dlq --ignore logs "$@" -- "${START:-$STOCK}"
   }
   created() { stock --message "$CREATED" --key 'order-{n}' --probe "$MOVED WHERE kind = 'reserved'" "$@"; }
   then_cancelled() { created --next "${CREATED//created/cancelled}"; }
