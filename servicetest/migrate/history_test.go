@@ -3,6 +3,7 @@ package migrate_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/mqlab/mqlab/assert"
@@ -27,6 +28,7 @@ func TestAnOldHistoryKeepsItsVerdict(t *testing.T) {
 		"part-missing-beside-the-probe": "PASSED",
 		"post-without-key":              "SAFE",
 		"recorded-schema-1":             "NOT SAFE",
+		"recorded-schema-3":             "NOT SAFE",
 		"redone":                        "NOT SAFE",
 		"reordered":                     "NOT SAFE",
 		"safe":                          "SAFE",
@@ -78,4 +80,15 @@ func FuzzOldHistory(f *testing.F) {
 			t.Error("a trial has no finding")
 		}
 	})
+}
+
+func TestAMissedStepOfSchema3RulesOutSafe(t *testing.T) {
+	t.Parallel()
+	h, err := migrate.Outline(`{"schema": 3, "course": {"stage": "complete", "untried": ["COMMIT"]}}`, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if o := verdict.OmissionsOf(h, nil); !slices.Equal(o.Unaccepted, []string{"missed: COMMIT"}) {
+		t.Errorf("the omissions are %+v", o)
+	}
 }
