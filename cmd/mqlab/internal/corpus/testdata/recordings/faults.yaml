@@ -101,3 +101,13 @@ redelivery-harms-thrice: [before publish changes, before the ack]
 redelivery-takes-second-seat: [before the ack]
 sample-loses-its-row: ['before COMMIT (no. 2)']
 two-gaps-in-one-worker: [before]
+
+# Steps that only some faults reach.
+first-of-its-name: ['first message, error at']
+renewal-lost: ['first message, before']
+minutes-paid-twice: [before the ack]
+marker-expires: [a late restart]
+file-fails-at-second-write: [outage at create shop.db-journal (no. 2)]
+refused-for-every-order: [before the ack]
+usage-log: [before the ack]
+inbox-counts-attempts: [before the ack]

@@ -6,7 +6,7 @@ prepare: |
 cases:
   refused-for-every-order:
     why: The server refuses each invoice, because its column has another name. The handler logs that and acknowledges.
-    truth: {verdict: NOT SAFE, hazard: baseline, cause: error-swallowed, line: 'invoice.py:15'}
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: error-swallowed, line: 'invoice.py:16'}
     run: BUG=1 on_postgres -- python invoice.py
   refused-for-every-order-fixed:
     why: Both statements succeed, and each may be repeated.
@@ -14,7 +14,7 @@ cases:
     run: on_postgres -- python invoice.py
   outage-at-second-write:
     why: The second write is given up after three tries, so an outage that begins between the two loses the shipment.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: retries-exhausted, line: 'shipment.py:25'}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: retries-exhausted, line: 'shipment.py:26'}
     run: BUG=1 STORE=postgres on_postgres -- python shipment.py
   outage-at-second-write-fixed:
     why: The third error ends the program, so the message comes again.
@@ -22,7 +22,7 @@ cases:
     run: STORE=postgres on_postgres -- python shipment.py
   file-fails-at-second-write:
     why: As outage-at-second-write, with SQLite.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: retries-exhausted, line: 'shipment.py:25'}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: retries-exhausted, line: 'shipment.py:26'}
     run: BUG=1 STORE=sqlite orders -- python shipment.py
   file-fails-at-second-write-fixed:
     why: The third error ends the program, so the message comes again.
@@ -30,7 +30,7 @@ cases:
     run: STORE=sqlite orders -- python shipment.py
   first-of-its-name:
     why: An error at the insert of a new shop drops the order. Only the first message comes there.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'new_shop.py:15'}
+    truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'new_shop.py:16'}
     run: BUG=1 orders -- python new_shop.py
   first-of-its-name-fixed:
     why: That error ends the program.
@@ -38,7 +38,7 @@ cases:
     run: orders -- python new_shop.py
   new-wallet-commits-the-marker:
     why: The helper that creates a wallet commits the marker too, so a crash then loses the first credit.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'wallet.py:15'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-missed, line: 'wallet.py:16'}
     run: BUG=1 on_postgres -- python wallet.py
   new-wallet-commits-the-marker-fixed:
     why: The wallet is created in the transaction of the credit.
@@ -78,7 +78,7 @@ cases:
     run: orders -- python usage.py
   marker-expires:
     why: The marker lasts for 30 s, so a redelivery after a slower restart credits again.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: total-repeated, line: 'top_up.py:13'}
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-repeated, line: 'top_up.py:14'}
     run: BUG=1 orders --server redis -- python top_up.py
   marker-expires-fixed:
     why: The marker lasts for 30 days.
@@ -87,16 +87,16 @@ cases:
   inbox-swept-by-turns:
     why: A message is acknowledged once it is in the inbox, and every 60th turn of the loop finishes what is left there.
     truth: {verdict: SAFE, conditions: [broker]}
-    run: COUNTS= orders -- python inbox.py
+    run: COUNTS= orders -- python swept_inbox.py
   inbox-counts-attempts:
     why: The inbox counts the deliveries, and the payment is booked once.
     truth: {verdict: SAFE, conditions: [broker]}
-    run: COUNTS=1 orders -- python inbox.py
+    run: COUNTS=1 orders -- python swept_inbox.py
   retried-batch-skips-the-count:
     why: When a batch is tried again, its orders are no longer new, so the account is not counted. The next order would hide that.
-    truth: {verdict: NOT SAFE, hazard: errors, cause: total-missed, line: 'batch.py:17'}
-    run: BUG=1 on_postgres -- python batch.py
+    truth: {verdict: NOT SAFE, hazard: errors, cause: total-missed, line: 'retried_batch.py:18'}
+    run: BUG=1 on_postgres -- python retried_batch.py
   retried-batch-skips-the-count-fixed:
     why: Each batch counts the account's orders.
     truth: {verdict: SAFE, conditions: [poison, broker]}
-    run: on_postgres -- python batch.py
+    run: on_postgres -- python retried_batch.py

@@ -6,7 +6,8 @@ import sqlite3
 import rabbit
 
 db = sqlite3.connect("shop.db", timeout=60, isolation_level=None)
-db.executescript("CREATE TABLE IF NOT EXISTS shops (name PRIMARY KEY); CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY)")
+db.execute("CREATE TABLE IF NOT EXISTS shops (name PRIMARY KEY)")
+db.execute("CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY)")
 
 
 def handle(order: str) -> None:

@@ -5,6 +5,7 @@ import os
 import sqlite3
 
 import psycopg
+
 import rabbit
 
 

@@ -2,8 +2,9 @@
 
 import os
 
-import rabbit
 import redis
+
+import rabbit
 
 SECONDS = 30 if os.environ["BUG"] else 30 * 86400
 credit = redis.Redis().register_script("""

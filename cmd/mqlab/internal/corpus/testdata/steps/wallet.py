@@ -3,6 +3,7 @@
 import os
 
 import psycopg
+
 import rabbit
 
 db = psycopg.connect(os.environ["PG"])

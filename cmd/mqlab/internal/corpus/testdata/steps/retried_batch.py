@@ -5,6 +5,7 @@ import time
 from typing import Any
 
 import psycopg
+
 import rabbit
 
 batch: list[tuple[Any, str]] = []
