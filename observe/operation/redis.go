@@ -110,6 +110,11 @@ var (
 	redisNothing = lazy.Regexp(`^([$*]-1|[*~]0|_)\r\n`)
 )
 
+// MayTake reports whether the operation may take an element out of Redis, as the request for a job does.
+func (o Operation) MayTake() bool {
+	return o.RunsScript() || o.Protocol == Redis && redisTakes().MatchString(o.Text)
+}
+
 // answer reads a single element, so that a long array is not parsed again with each read.
 func (r *redis) answer(data []byte, facts *round) (size int, err error) {
 	size, children, err := redisElement(data)

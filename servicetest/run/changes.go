@@ -37,14 +37,13 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 		f.Files, f.Removed = r.hideNames(r.watch.ever), r.hideNames(r.watch.removed)
 		f.Moved = slices.Clone(r.watch.moved)
 	})
-	var queue store.Queue
+	queue := r.queue()
 	r.Ledger.With(func(records *ledger.Records) {
 		addTraffic(&f.Changes, records)
 		if r.Scenario.Sampled() {
 			f.Bodies = bodiesOf(records)
 		}
 		f.Uncommitted = records.Uncommitted(r.Scenario.Test.Exempts)
-		queue = store.Queue{Server: r.Profile.Jobs.Server, Fetch: records.Queue.Request}
 	})
 	for _, c := range d.Changes {
 		r.addChange(&f, c, queue)
@@ -131,7 +130,7 @@ func (r *running) addChange(f *Look, c store.Change, queue store.Queue) {
 		r.addCalls(&f.Changes, t)
 	case table.InQueue:
 		f.Exempt.Add(place, table)
-		f.Queues = append(f.Queues, store.Namespace(t.Name))
+		f.Queues = append(f.Queues, queue.Pattern(t.Name))
 	case t.Kind == scenario.ProbeRedis && t.Store == queue.Server:
 		r.addQueueKeys(f, place, table)
 	case isFile && !r.isWork(t, f.Numbers):

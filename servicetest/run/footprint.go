@@ -18,7 +18,7 @@ func (r *running) learnFootprint(ctx context.Context) error {
 		return nil
 	}
 	defer r.Clock.ShortenPolls()()
-	r.Done.FindQueue()
+	r.Done.NoteQueue(r.queue())
 	b, err := r.watchStores(ctx)
 	if !r.Profiler.GoesOn(err) {
 		return r.Profiler.Explain(ctx, err)

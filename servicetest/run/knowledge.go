@@ -8,6 +8,7 @@ import (
 	"github.com/mqlab/mqlab/observe/moment"
 
 	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/sandbox/store"
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/ledger"
 	"github.com/mqlab/mqlab/servicetest/protect/harm"
@@ -44,6 +45,7 @@ type Knowledge struct {
 	Tables      []string      // of the program's databases
 	Edits       harm.Usual
 	Tallies     []string // see upkeep.tallies
+	Queue       store.Queue
 }
 
 // Surveyed reports whether the program has had messages.
@@ -62,9 +64,9 @@ func (r *running) knowledge() (k Knowledge, err error) {
 	if r.data != nil {
 		k.Edits = r.data.Guard.Usual()
 	}
-	k.Tallies, k.Erased, k.Tables = r.known.Tallies, r.known.Erased, r.known.Tables
+	k.Tallies, k.Erased, k.Tables, k.Queue = r.known.Tallies, r.known.Erased, r.known.Tables, r.known.Queue
 	if !r.known.Surveyed() { // all runs that are compared must leave out the same
-		k.Tallies, k.Erased, k.Tables = r.upkeep.tallies(), r.erased, r.Done.Latest().Tables()
+		k.Tallies, k.Erased, k.Tables, k.Queue = r.upkeep.tallies(), r.erased, r.Done.Latest().Tables(), r.queue()
 	}
 	if k.Footprint = r.known.Footprint; k.Footprint == nil {
 		k.Footprint, err = r.Done.Save()

@@ -64,6 +64,7 @@ type running struct {
 	watch     watch
 	interim   interim
 	upkeep    upkeep
+	keys      keyUse
 	numbers   numbers
 	erased    []string       // see Knowledge
 	next      int64          // the script's number of the next message
@@ -130,6 +131,7 @@ func (r *running) inspect(ctx context.Context, i *ledger.Instance, m moment.Mome
 		r.Done.Note(ctx, m, data, ops, working || m.Numbers != nil)
 		r.Clock.NoteRequest(i, m, ops)
 		r.noteUpkeep(i, m, ops)
+		r.noteKeys(i, m, ops)
 	}
 	if r.data != nil {
 		r.data.Inspect(ctx, i, m, data, ops)

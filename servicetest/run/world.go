@@ -117,6 +117,7 @@ func (r *running) reserve(int64) (int64, error) {
 func (r *running) connect(ctx context.Context) error {
 	r.began, r.ahead = r.now(), r.world.Ahead()
 	if r.known.Surveyed() {
+		r.Done.NoteQueue(r.queue())
 		if err := r.Done.Load(r.known.Footprint); err != nil {
 			return err
 		}

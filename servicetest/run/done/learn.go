@@ -8,10 +8,11 @@ import (
 	"github.com/mqlab/mqlab/servicetest/run/done/footprint"
 )
 
-// FindQueue notes which records belong to a job queue. The first job must have come.
-func (c *Tracker) FindQueue() {
-	fetch := ledger.Read(c.Ledger, func(r *ledger.Records) []string { return r.Queue.Request })
-	c.queue = store.Queue{Server: c.Profile.Jobs.Server, Fetch: fetch}
+// NoteQueue takes the job queue of a worker. That of a service is known only after the footprint.
+func (c *Tracker) NoteQueue(q store.Queue) {
+	if c.Profile.Source.Jobs {
+		c.queue = q
+	}
 }
 
 // Learn takes what the survey has shown.
@@ -32,7 +33,6 @@ func (c *Tracker) Save() ([]byte, error) {
 
 // Load takes the result of Save in an earlier run.
 func (c *Tracker) Load(data []byte) (err error) {
-	c.FindQueue()
 	if data == nil {
 		return nil
 	}

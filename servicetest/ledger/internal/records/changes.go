@@ -110,6 +110,7 @@ func (r Recorder) Answered(m moment.Moment, data []byte) requests.Answer {
 	a := r.By.decoder.Answer(m, data)
 	a.AddTo(r.By.ID, r.Current.Recovery, r.Current.Line)
 	r.followAnswer(m, a)
+	r.noteOwnJob(m, a)
 	return a
 }
 

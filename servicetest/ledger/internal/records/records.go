@@ -94,6 +94,7 @@ type Records struct {
 	Clocks    Clocks
 	Effort    work.Effort
 	Queue     jobs.Queue // only for a source with the trait Jobs
+	OwnQueue  OwnQueue   // only for one with the trait Requests
 	Proxy     Proxy
 	Matcher   *probe.Matcher
 	Events    traffic.Events

@@ -265,6 +265,11 @@ func (d *Decoder) Words(m moment.Moment) (words []string) {
 	return words
 }
 
+// MayTake reports whether the latest request on a moment's connection may take a job out of Redis.
+func (d *Decoder) MayTake(m moment.Moment) bool {
+	return slices.ContainsFunc(d.exchangeOf(m).ops, operation.Operation.MayTake)
+}
+
 // Failing returns a substitute for a held request, whose first change the server will answer with an error.
 func (d *Decoder) Failing(m moment.Moment, f operation.Failure) (_ operation.Substitute, possible bool) {
 	e := d.exchangeOf(m)
