@@ -176,9 +176,10 @@ type Options struct {
 	Wrote  func() // see tracer.Options
 	// Received is called like Change, but for the data that a server has sent; see tracer.Options.
 	Received func(m moment.Moment, data []byte)
-	// Answered and Reading are those of tracer.Options. They do not wait for the proxy.
+	// Answered, Reading and Locking are those of tracer.Options. They do not wait for the proxy.
 	Answered func(m moment.Moment, data []byte)
 	Reading  func(path string)
+	Locking  func(database string, l tracer.Lock)
 	// Watcher replaces the launcher's watcher for the connections of this program. Without
 	// tracing mqlab cannot tell whose connection arrives, and Watcher is never called.
 	Watcher wire.Watcher
@@ -262,6 +263,9 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 	}
 	if o.Reading != nil {
 		t.Reading = func(path string) { o.Reading(l.relative(path)) }
+	}
+	if o.Locking != nil {
+		t.Locking = func(database string, lock tracer.Lock) { o.Locking(l.relative(database), lock) }
 	}
 	l.Fence.site().enclose(l, &t, i)
 	l.Fence.leadToInstance(&t, l.Lead)

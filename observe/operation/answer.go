@@ -14,7 +14,8 @@ type Answer struct {
 	Unchanged bool
 	// Error is the text with which the server has refused the latest request, once the data completes its answer.
 	Error string
-	// Staged names an SQL statement for which the server reports changed rows, and that waits for its commit.
+	// Staged names a change that waits for its commit: a statement or a command for which the server reports changed rows or
+	// documents, or a command that Redis has queued. The last word of a command is its collection or its key.
 	Staged string
 }
 
@@ -30,7 +31,7 @@ type listener interface {
 type round struct {
 	changes, commits int  // operations
 	empty            int  // changes for which the server has reported no row
-	filled           bool // the server has reported changed rows
+	filled           bool // the server has reported changed rows, or has queued a command
 	doubt            bool // data may have changed, whatever the counts say
 	status           *status
 	answers          int    // each may stand or fall by itself

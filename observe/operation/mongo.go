@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"compress/zlib"
 	"encoding/binary"
+	"fmt"
 
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
@@ -56,8 +57,11 @@ func (m *mongo) next(data []byte) (size int, ops []Operation, err error) {
 	if flags, _, _ := wiremessage.ReadMsgFlags(body); flags&wiremessage.MoreToCome == 0 {
 		m.push(first.Key())
 	}
-	_, inside := command.Lookup("autocommit").BooleanOK()
-	return len(message), []Operation{{Protocol: MongoDB, Database: database, Text: first.Key(), Args: args, InTransaction: inside}}, nil
+	op := Operation{Protocol: MongoDB, Database: database, Text: first.Key(), Args: args}
+	if _, op.InTransaction = command.Lookup("autocommit").BooleanOK(); op.InTransaction {
+		op.Transaction = fmt.Sprintf("%x %x", command.Lookup("lsid").Data, command.Lookup("txnNumber").Data)
+	}
+	return len(message), []Operation{op}, nil
 }
 
 // scramUser matches the first message of SCRAM.
@@ -84,6 +88,8 @@ func (m *mongo) answer(data []byte, r *round) (size int, err error) {
 	result, _ := mongoSections(body)
 	if changedNoDocument(command, result) {
 		r.empty++
+	} else if countsDocuments(result) {
+		r.filled = true
 	}
 	r.fail(mongoError(result))
 	return len(message), err
@@ -100,6 +106,11 @@ func mongoError(result bsoncore.Document) string {
 	ofCommand, _ := result.Lookup("errmsg").StringValueOK()
 	ofWrite, _ := result.Lookup("writeErrors", "0", "errmsg").StringValueOK()
 	return cmp.Or(ofCommand, ofWrite)
+}
+
+// countsDocuments reports whether a result has the count of a write, unlike that of a query.
+func countsDocuments(result bsoncore.Document) bool {
+	return result.Validate() == nil && (result.Lookup("n").Type != 0 || result.Lookup("lastErrorObject").Type != 0)
 }
 
 func changedNoDocument(command string, result bsoncore.Document) bool {

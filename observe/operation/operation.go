@@ -45,7 +45,9 @@ type Operation struct {
 	Name          string
 	Prepared      bool // the statement has travelled apart from its execution
 	InTransaction bool // the change waits for a commit
-	Unchanged     bool // a Commit of statements for which the server has reported no changed row
+	// Transaction identifies a transaction of MongoDB, which may span several connections.
+	Transaction string
+	Unchanged   bool // a Commit of statements for which the server has reported no changed row
 	// Continues is set on a write of TLS or of an unknown protocol that follows another write without an answer
 	// between them. A one-way stream, whose server has never answered, has no such writes.
 	Continues bool
@@ -102,6 +104,9 @@ func (c *Connection) InTransaction() bool { return c.transaction.open }
 
 // HasStaged reports whether a statement of Answer.Staged still waits for its commit.
 func (c *Connection) HasStaged() bool { return c.transaction.staged }
+
+// Transaction returns Operation.Transaction for the latest request.
+func (c *Connection) Transaction() string { return c.transaction.id }
 
 // Incomplete reports whether the latest write has ended in the middle of a message.
 func (c *Connection) Incomplete() bool { return len(c.pending) > 0 }

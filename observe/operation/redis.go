@@ -127,6 +127,7 @@ func (r *redis) answer(data []byte, facts *round) (size int, err error) {
 			facts.empty++
 		}
 		facts.answers++
+		facts.filled = facts.filled || bytes.HasPrefix(data, []byte("+QUEUED"))
 		if data[0] == '-' {
 			facts.fail(string(bytes.TrimSpace(data[1:size])))
 		}

@@ -14,6 +14,7 @@ type transaction struct {
 	changed, named string
 	unanswered     string // the name of the first change to a table since the server's last answer
 	staged         bool   // the server has reported changed rows that nothing has committed or undone
+	id             string // see Operation.Transaction
 }
 
 // classify completes an operation with its effect and its name.
@@ -92,14 +93,11 @@ func (t *transaction) change(o *Operation, code string) {
 // stage takes a finished round, and returns the statement whose changed rows now wait for a commit, or "".
 func (t *transaction) stage(r *round) (name string) {
 	name, t.unanswered = t.unanswered, ""
-	if r.status == nil {
-		return ""
-	}
-	if !r.status.inTransaction {
+	if r.status != nil && !r.status.inTransaction {
 		t.staged = false
 		return ""
 	}
-	stands := r.filled && r.failure == "" && r.commits == 0
+	stands := (r.status != nil || t.open) && r.filled && r.failure == "" && r.commits == 0
 	if !stands || name == "" {
 		return ""
 	}
@@ -110,13 +108,14 @@ func (t *transaction) stage(r *round) (name string) {
 // command classifies a command of MongoDB, which says by itself whether it is part of a transaction.
 func (t *transaction) command(o *Operation) {
 	t.open, o.InTransaction = o.InTransaction && !strings.HasSuffix(o.Text, "Transaction"), false
+	t.id, t.staged = o.Transaction, t.open // the changes may have come on another connection
 	switch o.Name = strings.TrimSpace(o.Text + " " + o.Args[0]); {
 	case sessionCommand().MatchString(o.Text):
 		o.Effect = Upkeep
 	case mongoReads().MatchString(o.Text), o.Text == "abortTransaction":
 		o.Effect = Read
 	case o.Text != "commitTransaction":
-		t.changed, o.InTransaction = o.Name, t.open
+		t.changed, t.unanswered, o.InTransaction = o.Name, o.Name, t.open
 	case t.changed != "":
 		o.Name, o.Effect, t.changed = o.Text+" of "+t.changed, Commit, ""
 	}
@@ -136,5 +135,8 @@ func (t *transaction) redis(o *Operation) {
 		t.end()
 	default:
 		o.Effect, o.InTransaction, t.changes = Change, t.open, t.changes+1
+		if t.open && len(o.Args) > 0 {
+			t.unanswered = cmp.Or(t.unanswered, o.Text+" "+o.Args[0])
+		}
 	}
 }

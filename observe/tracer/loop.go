@@ -33,6 +33,7 @@ type loop struct {
 	visited       map[int]*visit     // by thread
 	addresses     map[int]uint64     // of each confined thread whose latest call is a connect()
 	alarms        map[int]alarm      // by process
+	checkpoints   map[string]bool    // the SQLite databases whose checkpoint lock the program holds
 	visitors      sync.WaitGroup
 	turns         turns
 	unprotectable bool // the program has a shared mapping that mprotect can make writable
@@ -52,21 +53,22 @@ func newLoop(o Options) *loop {
 		Process: &Process{options: o, held: map[int]bool{}, failing: map[int]syscall.Errno{}, frozen: map[int]bool{}, mapped: map[string]bool{},
 			done: make(chan struct{}), mainDone: make(chan struct{}), threads: map[int]int{}, newborn: map[int]bool{},
 			resolving: names.owes},
-		timekeeper: newTimekeeper(),
-		loaded:     make(chan struct{}),
-		sockets:    map[string]*socket{},
-		after:      map[int]after{},
-		visited:    map[int]*visit{},
-		clients:    map[int]bool{},
-		before:     map[int]func(){},
-		moved:      map[uint16]uint16{},
-		bound:      map[string]uint16{},
-		ipv6Only:   map[string]bool{},
-		pairing:    map[int]bool{},
-		addresses:  map[int]uint64{},
-		alarms:     map[int]alarm{},
-		names:      names,
-		holds:      newHolds(),
+		timekeeper:  newTimekeeper(),
+		loaded:      make(chan struct{}),
+		sockets:     map[string]*socket{},
+		checkpoints: map[string]bool{},
+		after:       map[int]after{},
+		visited:     map[int]*visit{},
+		clients:     map[int]bool{},
+		before:      map[int]func(){},
+		moved:       map[uint16]uint16{},
+		bound:       map[string]uint16{},
+		ipv6Only:    map[string]bool{},
+		pairing:     map[int]bool{},
+		addresses:   map[int]uint64{},
+		alarms:      map[int]alarm{},
+		names:       names,
+		holds:       newHolds(),
 	}
 }
 
@@ -319,6 +321,7 @@ func (l *loop) call(thread int) {
 		l.noteProtection(c)
 	case c.number() == unix.SYS_FCNTL:
 		l.noteQuery()
+		l.noteLock(c)
 	case l.network(c):
 		if l.held[thread] { // only this loop writes to the map
 			return

@@ -71,6 +71,9 @@ type Options struct {
 	// Reading is called when the program reads a file. It must not block, may be nil, and requires
 	// Received or Answered.
 	Reading func(path string)
+	// Locking is called before the program takes or releases the write lock of a SQLite database with a write-ahead log.
+	// The whole program waits for it, and it may be nil.
+	Locking func(database string, l Lock)
 	// Writing is called first at each write, and the thread waits for it. If written is not nil, it is called after
 	// the write, and must not block. Writing may be nil, and cannot be combined with Wrote.
 	Writing func(Write) (written func())
@@ -83,6 +86,16 @@ type Options struct {
 	// Rules confine the program to a sandbox, and may be nil. They require a Route or a Clock.
 	Rules *confine.Rules
 }
+
+// Lock says what becomes of the write lock of a SQLite database.
+type Lock int
+
+// The states of a write lock.
+const (
+	Unlocked         Lock = iota
+	LockedForWriting      // a transaction begins, which may change nothing
+	LockedForUpkeep       // the lock is for a checkpoint or a recovery, even if it has just seemed to begin a transaction
+)
 
 // Destination is where the program wants to connect.
 type Destination struct {

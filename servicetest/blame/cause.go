@@ -2,6 +2,7 @@ package blame
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/observe/moment"
@@ -87,7 +88,7 @@ func (q *inquiry) impliedStep() *evidence.BlamedStep {
 func (q *inquiry) uncommitted() int {
 	open := q.victim.Uncommitted
 	for i, m := range slices.Backward(q.One) {
-		onServer := m.InTransaction && m.Operation == open.Step
+		onServer := m.InTransaction && m.Operation == open.Step || m.Redis && strings.HasPrefix(moment.General(m.Text), open.Step)
 		inSQLite := m.Provisional && m.Database() == open.Place
 		if onServer || inSQLite {
 			return i

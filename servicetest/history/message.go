@@ -57,6 +57,8 @@ func (m *Message) Recognized() int { return m.Deliveries - m.Guessed }
 type Uncommitted struct {
 	Step  string `json:"step"`  // such as "INSERT INTO payments"
 	Place string `json:"place"` // a table, the file of a SQLite database, or the events to a destination
+	// Locked is set if only the write lock of SQLite shows the step, which may therefore have changed nothing.
+	Locked bool `json:"locked,omitempty"`
 }
 
 // Call is the caller's view of a message that is a request.

@@ -5,10 +5,10 @@
 // # Blind spots
 //
 //   - A later message can hide damage if it belongs to the fault, or if a Kafka consumer needs it to commit.
-//   - A step that is never committed goes unnoticed in MongoDB, Redis and Pulsar; in SQLite with a write-ahead log, or on a
-//     closed connection; in a stored function or a COPY; and if it names no message and follows the ack.
-//   - An exception that the program prints for each message rules out SAFE, as does a statement that is always refused. A plain error text does not, nor does one that
-//     stays in a buffer or that a timer prints too.
+//   - A step that is never committed goes unnoticed in a stored function or a COPY; if the client library keeps it back or
+//     rolls it back; in SQLite with an exclusive write-ahead log; and if it names no message and follows the ack.
+//   - An exception that the program prints for each message rules out SAFE, as does a statement that is always refused. A
+//     plain error text does not, nor does one that stays in a buffer or that a timer prints too.
 //   - Work that follows the ack of a sample is compared, but may get no faults of its own.
 package judge
 

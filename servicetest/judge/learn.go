@@ -50,6 +50,7 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 		state.Gaps = nil
 		return evidence.Lost, nil
 	}
+	state.Gaps = WithGaps(state.Gaps, j.rolledBack(runs))
 	if err := requireWork(j.history); err != nil { // no fault may run without work to compare
 		return "", err
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/mqlab/mqlab/observe/launch"
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/observe/operation"
+	"github.com/mqlab/mqlab/observe/tracer"
 	"github.com/mqlab/mqlab/servicetest/ledger/internal/records"
 	"github.com/mqlab/mqlab/servicetest/timing"
 )
@@ -88,6 +89,11 @@ func (w Watcher) Received(ctx context.Context, m moment.Moment, data []byte) {
 
 // Reading notes that the program reads a file. It takes no lock, because the tracer waits for it.
 func (w Watcher) Reading(path string) { recorder{Records: w.ledger.records}.Reading(path) }
+
+// Locking is called by the tracer; see tracer.Options.
+func (w Watcher) Locking(database string, l tracer.Lock) {
+	w.with(func(r recorder) { r.Locking(database, l) })
+}
 
 // Away is asked when the program connects to a server; see launch.Options.
 func (w Watcher) Away(server string) bool {

@@ -43,7 +43,7 @@ func (r *running) look(ctx context.Context) (f Look, _ error) {
 		if r.Scenario.Sampled() {
 			f.Bodies = bodiesOf(records)
 		}
-		f.Uncommitted = records.Uncommitted(r.Scenario.Test.Exempts)
+		f.Uncommitted, f.RolledBack = records.Uncommitted(r.Test.Exempts), records.RolledBack(r.Test.Exempts)
 	})
 	for _, c := range d.Changes {
 		r.addChange(&f, c, queue)

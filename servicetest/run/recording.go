@@ -43,6 +43,7 @@ type Look struct {
 	Queues []string      // name the records of a job queue
 
 	Uncommitted map[string]history.Uncommitted `json:",omitempty"` // see ledger.Records
+	RolledBack  []string                       `json:",omitempty"` // likewise
 }
 
 // EarlyLook is what the stores hold after a fault, before the follow-up message. The program may still have late work.

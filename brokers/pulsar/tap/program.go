@@ -52,6 +52,19 @@ type effect struct {
 	acked []*wire.Delivery
 	sent  []wire.Publication
 	ends  *transaction
+
+	staged []wire.Publication // that the command adds to the transaction in
+	in     transaction
+}
+
+// tellTransactions tells a watcher what a command adds to a transaction, and which transaction it ends.
+func (e effect) tellTransactions(w wire.Watcher) {
+	if e.staged != nil {
+		wire.Staged(w, e.in, e.staged)
+	}
+	if e.ends != nil {
+		wire.Concluded(w, *e.ends)
+	}
 }
 
 // plain returns a topic's name without its namespace and partition.
@@ -118,7 +131,7 @@ func (p *program) unlessInTransaction(e effect, f pulsar.Frame, field int) effec
 	id := transaction{f.Number(field, 0), f.Number(field+1, 0)}
 	open := p.transactions[id]
 	p.transactions[id] = effect{acked: append(open.acked, e.acked...), sent: append(open.sent, e.sent...)}
-	return effect{}
+	return effect{staged: e.sent, in: id}
 }
 
 // apply notes that a command has gone to the broker. Until then the program may repeat the command.

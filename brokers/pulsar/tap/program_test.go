@@ -92,3 +92,24 @@ func TestAnswersToSends(t *testing.T) {
 		t.Errorf("%+v, %q", d.Sent(), d.Lines())
 	}
 }
+
+// auditor counts the messages in each open transaction.
+type auditor struct {
+	wire.Unwatched
+	open map[any]int
+}
+
+func (a auditor) Staged(transaction any, sent []wire.Publication) { a.open[transaction] += len(sent) }
+
+func (a auditor) Concluded(transaction any) { delete(a.open, transaction) }
+
+func TestTheWatcherKnowsTheOpenTransactions(t *testing.T) {
+	commands := pulsar.Append(nil, pulsar.Send, field(4, 8), payload("committed"))
+	commands = pulsar.Append(commands, pulsar.Send, field(4, 9), payload("forgotten"))
+	commands = pulsar.Append(commands, pulsar.EndTransaction, field(2, 8), nil)
+	a := auditor{open: map[any]int{}}
+	err := Protocol().Tap(a, &url.URL{}, nil).FromProgram(t.Context(), bytes.NewReader(commands), io.Discard)
+	if !errors.Is(err, io.EOF) || len(a.open) != 1 || a.open[transaction{9, 0}] != 1 {
+		t.Errorf("%v are open; %v", a.open, err)
+	}
+}

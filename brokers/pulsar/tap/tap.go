@@ -75,6 +75,7 @@ func (t *tap) forward(ctx context.Context, f pulsar.Frame, to io.Writer) error {
 		}
 	}
 	e := t.effectOf(f)
+	e.tellTransactions(t.watch)
 	pass := func(fault error) error {
 		t.depart(f, e.sent, fault)
 		if errors.Is(fault, wire.ErrRefuse) {

@@ -169,6 +169,7 @@ func (s *Supervisor) options(ctx context.Context, w ledger.Watcher) launch.Optio
 		Listen:   w.Listening,
 		Answered: w.Answered,
 		Reading:  w.Reading,
+		Locking:  w.Locking,
 		Change:   func(m moment.Moment, data []byte) { w.Changed(ctx, m, data) },
 	}
 	if s.Profile.Source.Jobs {

@@ -95,6 +95,7 @@ func (r *Records) Forget() {
 	clear(r.messages)
 	clear(r.unnumbered)
 	clear(r.open)
+	clear(r.endings.empty)
 	r.Matcher.Forget()
 	t := r.Trials[0]
 	t.Messages, t.Fed, t.Unmarked = nil, 0, history.Events{}

@@ -72,6 +72,7 @@ func New(c *Config, matcher *probe.Matcher, lock sync.Locker) *Records {
 		delivered: map[[sha256.Size]byte]bool{},
 		greetings: map[string]bool{},
 		open:      map[any]staged{},
+		endings:   endings{storing: map[session]bool{}, empty: map[string]map[string]bool{}},
 		producer:  producer{API: API{Usual: map[string]bool{}}, pushable: map[string]bool{}},
 		mode:      modeOf(c.Source),
 		lock:      lock,
@@ -112,6 +113,7 @@ type Records struct {
 	delivered map[[sha256.Size]byte]bool         // the bodies of all deliveries
 	greetings map[string]bool                    // the messages that the program publishes when it starts
 	open      map[any]staged                     // by transaction
+	endings   endings
 
 	unnumbered map[string]string // the number for each body of SentByCommand, or "" if several messages share it
 

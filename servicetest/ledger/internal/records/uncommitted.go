@@ -17,17 +17,21 @@ type staged map[stagedStep]bool
 
 type stagedStep struct {
 	history.Uncommitted
-	number string // of the message
+	number  string // of the message
+	guessed bool   // the program had no message in hand, so that is the latest one
 }
 
 // session identifies the transaction of a connection to a server, or of a SQLite database.
 type session struct {
-	instance           int
-	target, connection string
+	instance            int
+	target, transaction string
 }
 
 func (r Recorder) sessionOf(m moment.Moment) session {
-	return session{r.By.ID, m.Database(), m.Connection}
+	if m.Connection == "" {
+		return session{instance: r.By.ID, target: m.Database()}
+	}
+	return session{r.By.ID, m.Target, r.By.decoder.Transaction(m)}
 }
 
 // stage adds a step to a transaction, unless the step is no work for a message.
@@ -36,7 +40,7 @@ func (r Recorder) stage(transaction any, m moment.Moment, step history.Uncommitt
 		if r.open[transaction] == nil {
 			r.open[transaction] = staged{}
 		}
-		r.open[transaction][stagedStep{step, subject.Number}] = true
+		r.open[transaction][stagedStep{Uncommitted: step, number: subject.Number}] = true
 	}
 }
 
@@ -51,23 +55,24 @@ func (r Recorder) StagedPublish(transaction any, to string, numbers []string) {
 // Concluded notes that the program has committed a transaction, or has rolled it back.
 func (r Recorder) Concluded(transaction any) { delete(r.open, transaction) }
 
-// followTransaction takes each change. SQLite writes its rollback journal as soon as a statement changes a page. With a
-// write-ahead log it writes nothing before the commit, so such a transaction stays unseen.
+// followTransaction takes each change.
 func (r Recorder) followTransaction(m moment.Moment) {
-	switch {
-	case m.Verb == moment.Send:
+	if m.Verb == moment.Send {
 		r.concludeIfEmpty(m)
-	case m.Commits():
-		r.Concluded(r.sessionOf(m))
-	case m.Provisional && strings.HasSuffix(m.Target, "-journal"):
-		r.stage(r.sessionOf(m), m, history.Uncommitted{Step: "write " + m.Database(), Place: m.Database()})
+	} else {
+		r.followSQLite(m)
 	}
 }
 
 // followAnswer takes each answer of a server.
 func (r Recorder) followAnswer(m moment.Moment, a requests.Answer) {
 	if a.Staged != "" {
-		r.stage(r.sessionOf(m), a.Request, history.Uncommitted{Step: a.Staged, Place: operation.TableOf(a.Staged)})
+		step := history.Uncommitted{Step: a.Staged, Place: operation.TableOf(a.Staged)}
+		if a.Request.Redis { // a key may hold the message's number
+			step.Step = moment.General(step.Step)
+			_, step.Place, _ = strings.Cut(step.Step, " ")
+		}
+		r.stage(r.sessionOf(m), a.Request, step)
 	}
 	r.concludeIfEmpty(m)
 }

@@ -222,6 +222,11 @@ func (d *Decoder) Answer(m moment.Moment, data []byte) Answer {
 // HasStaged reports whether changed rows wait for a commit on a moment's connection.
 func (d *Decoder) HasStaged(m moment.Moment) bool { return d.namer.Connection(m).HasStaged() }
 
+// Transaction identifies the transaction of the latest request on a moment's connection.
+func (d *Decoder) Transaction(m moment.Moment) string {
+	return cmp.Or(d.namer.Connection(m).Transaction(), m.Connection)
+}
+
 // AddTo adds what the answer shows to the instance's request, in the first of some lines that has that request.
 func (a Answer) AddTo(instance int, lines ...moment.Line) {
 	if a.Request.Unit == 0 {

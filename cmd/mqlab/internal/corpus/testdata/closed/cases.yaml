@@ -33,3 +33,31 @@ cases:
     why: A repeated request adds a second job, whose work is idempotent. The queue's records are no work.
     truth: {verdict: SAFE}
     run: own_jobs
+  uncommitted-in-wal:
+    why: The last statement waits for the next message's commit. With a write-ahead log, only its lock shows that.
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: never-committed, line: 'audit_wal.py:19'}
+    run: BUG=1 orders -- python audit_wal.py
+  uncommitted-in-wal-fixed:
+    why: Both rows are committed before the ack.
+    truth: {verdict: SAFE}
+    run: orders -- python audit_wal.py
+  closed-before-commit:
+    why: Each message's connection is closed with the last statement uncommitted.
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: never-committed, line: 'audit_wal.py:19'}
+    run: BUG=1 CLOSE=1 orders -- python audit_wal.py
+  closed-before-commit-fixed:
+    why: Both rows are committed before the connection is closed.
+    truth: {verdict: SAFE}
+    run: CLOSE=1 orders -- python audit_wal.py
+  closed-before-commit-of-journal:
+    why: The same defect with a rollback journal, whose removal looks like a commit.
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: never-committed, line: 'audit_wal.py:19'}
+    run: BUG=1 CLOSE=1 JOURNAL=DELETE orders -- python audit_wal.py
+  multi-without-exec:
+    why: Redis queues the last command, and drops it with the connection.
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: never-committed, line: 'audit_redis.py:13'}
+    run: BUG=1 orders --server redis -- python audit_redis.py
+  multi-without-exec-fixed:
+    why: EXEC comes before the ack.
+    truth: {verdict: SAFE, conditions: [poison]}
+    run: orders --server redis -- python audit_redis.py
