@@ -4,8 +4,8 @@
 //
 // # Blind spots
 //
-//   - An event counts as published when the proxy lets it pass. The proxy sees no error after acks=0 or a one-way send, and
-//     follows no binding to a transient queue.
+//   - An event counts as published when the proxy lets it pass. The proxy knows only the queues and the bindings that the
+//     program declares itself, so it misses a transient queue of another service.
 //   - On RabbitMQ, a publish without confirms is refused by closing its channel. A consumer that acknowledges on that
 //     channel passes, although a full queue would drop its event silently.
 //   - RabbitMQ 4.3 no longer counts a nack against the delivery limit, but mqlab does.

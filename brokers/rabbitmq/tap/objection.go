@@ -31,8 +31,7 @@ func (t *tap) objection(c *channel, m *amqp.Command, frames []byte) ([]byte, err
 			why = fmt.Sprintf("the exchange %s has no route for %q", m.Exchange, m.RoutingKey)
 		}
 		p := t.publication(c, m)
-		_, delays := t.delayers.Load(m.Exchange)
-		held := delays && p.Delayed // the plugin returns each mandatory message that it holds back
+		held := t.routes.delays(m.Exchange) && p.Delayed // the plugin returns each mandatory message that it holds back
 		if !held && !strings.HasPrefix(m.RoutingKey, directReply) {
 			wire.NotTaken(t.watch, []wire.Publication{p}, why)
 		}

@@ -23,16 +23,11 @@ const (
 // publication describes a basic.publish or a basic.return. The caller holds the lock.
 func (t *tap) publication(c *channel, m *amqp.Command) wire.Publication {
 	p := wire.Publication{To: m.RoutingKey, Labels: labels(m), Body: m.Body, Expires: m.Message.Expiration != "",
-		Transient: m.Message.DeliveryMode != persistent, Unconfirmed: !c.confirms && !c.inTx}
+		Transient: t.routes.isTransient(m), Unconfirmed: !c.confirms && !c.inTx}
 	p.Sample = func() message.Sample { return sampleOf(m) }
 	_, p.Delayed = m.Message.Headers.Get("x-delay")
 	if m.Exchange != "" {
 		p.To = m.Exchange + "/" + m.RoutingKey
-	} else if declared, known := t.queues.Load(m.RoutingKey); known {
-		q := declared.(amqp.Method)
-		kind, _ := q.Arguments.Text("x-queue-type")
-		storesAll := kind == "quorum" || kind == "stream"
-		p.Transient = !q.Durable || q.Exclusive || p.Transient && !storesAll
 	}
 	return p
 }

@@ -19,12 +19,12 @@ import (
 
 // Protocol returns RabbitMQ's protocol.
 func Protocol() wire.Protocol {
-	queues, delayers := &sync.Map{}, &sync.Map{}
+	routes := newRoutes()
 	return wire.Protocol{Port: 5672, Secure: 5671, Beside: []int{5551, 5552, 15671, 15672}, KeepsPath: true,
 		Greets:  func(first []byte) bool { return bytes.HasPrefix(first, []byte("AMQP")) },
 		Schemes: []string{"amqp", "amqps", "pyamqp", "librabbitmq"}, Names: []string{"RABBIT", "AMQP", "RMQ"},
 		Tap: func(w wire.Watcher, broker *url.URL, _ wire.Through) wire.Tap {
-			return &tap{watch: w, broker: broker, queues: queues, delayers: delayers,
+			return &tap{watch: w, broker: broker, routes: routes,
 				channels: map[uint16]*channel{}, declared: map[string]amqp.Method{}, aliases: map[string]string{}}
 		}}
 }
@@ -41,11 +41,10 @@ const largest = 128 << 20
 
 // tap follows one connection.
 type tap struct {
-	watch    wire.Watcher
-	broker   *url.URL
-	queues   *sync.Map // the queue.declare of all connections, by queue
-	delayers *sync.Map // the names of the exchanges for delayed messages
-	closed   bool      // the broker has confirmed the end; only FromBroker uses the field
+	watch  wire.Watcher
+	broker *url.URL
+	routes *routes
+	closed bool // the broker has confirmed the end; only FromBroker uses the field
 
 	mu        sync.Mutex
 	open      bool          // the program has opened a channel and has not closed the connection
@@ -266,7 +265,7 @@ func (t *tap) note(c *channel, m *amqp.Command, n uint16) {
 	case amqp.TxRollback:
 		c.rollBack()
 		wire.Concluded(t.watch, c)
-	case amqp.QueueDeclare, amqp.ExchangeDeclare, amqp.QueueBind:
+	case amqp.QueueDeclare, amqp.ExchangeDeclare, amqp.QueueBind, amqp.QueueUnbind, amqp.ExchangeBind, amqp.ExchangeUnbind:
 		t.declares(c, m)
 	case amqp.BasicQos:
 		c.prefetch = int(m.PrefetchCount)

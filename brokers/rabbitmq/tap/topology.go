@@ -40,17 +40,11 @@ func mention(ctx context.Context, m *amqp.Command) {
 
 // declares follows a declaration or a binding. The caller holds the lock.
 func (t *tap) declares(c *channel, m *amqp.Command) {
-	switch m.ID {
-	case amqp.QueueDeclare:
-		if !m.Passive {
-			t.declared[m.Queue] = m.Method
-			t.queues.Store(m.Queue, m.Method)
-		}
-	case amqp.ExchangeDeclare:
-		if m.Type == "x-delayed-message" {
-			t.delayers.Store(m.Exchange, true)
-		}
-	case amqp.QueueBind:
+	t.routes.note(m.Method, c.lastQueue)
+	switch {
+	case m.ID == amqp.QueueDeclare && !m.Passive:
+		t.declared[m.Queue] = m.Method
+	case m.ID == amqp.QueueBind:
 		t.bound(c, m.Method)
 	}
 }

@@ -77,42 +77,9 @@ func (b *broker) route(x *exchange, key string) []*queue {
 	}
 	var to []*queue
 	for _, bd := range x.bindings {
-		fits := x.kind == "fanout" || x.kind == "direct" && bd.key == key || x.kind == "topic" && topicMatch(words(bd.key), words(key))
-		if fits && !slices.Contains(to, bd.q) {
+		if wire.Routes(x.kind, bd.key, key) && !slices.Contains(to, bd.q) {
 			to = append(to, bd.q)
 		}
 	}
 	return to
-}
-
-// words splits a topic as RabbitMQ does: an empty key has no word at all.
-func words(key string) []string {
-	if key == "" {
-		return nil
-	}
-	return strings.Split(key, ".")
-}
-
-// topicMatch runs in O(len(pattern) * len(key)), so a pattern full of # cannot stall the
-// broker. Like a shell glob, the match backtracks only to the last #.
-func topicMatch(pattern, key []string) bool {
-	p, k := 0, 0
-	hash, from := -1, 0
-	for k < len(key) {
-		wordMatches := p < len(pattern) && (pattern[p] == "*" || pattern[p] == key[k])
-		switch {
-		case p < len(pattern) && pattern[p] == "#":
-			hash, from = p, k
-			p++
-		case wordMatches:
-			p++
-			k++
-		case hash >= 0:
-			from++
-			p, k = hash+1, from
-		default:
-			return false
-		}
-	}
-	return !slices.ContainsFunc(pattern[p:], func(w string) bool { return w != "#" })
 }

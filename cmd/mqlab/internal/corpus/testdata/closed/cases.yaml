@@ -61,3 +61,19 @@ cases:
     why: EXEC comes before the ack.
     truth: {verdict: SAFE, conditions: [poison]}
     run: orders --server redis -- python audit_redis.py
+  routed-to-transient-queue:
+    why: The event is persistent and confirmed, but its exchange leads to a queue that a restart of the broker deletes.
+    truth: {verdict: NOT SAFE, hazard: broker, cause: transient-event, line: 'routed.py:15'}
+    run: BUG=1 orders -- python routed.py
+  routed-to-transient-queue-fixed:
+    why: The queue is durable.
+    truth: {verdict: SAFE}
+    run: orders -- python routed.py
+  notice-without-acks:
+    why: With acks=0 the producer reports success for a notice that the broker has refused.
+    truth: {verdict: NOT SAFE, hazard: connection, cause: event-lost, line: none}
+    run: BUG=1 notices
+  notice-without-acks-fixed:
+    why: The program ends after a refusal, so the order comes again.
+    truth: {verdict: SAFE}
+    run: notices
