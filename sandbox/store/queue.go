@@ -56,6 +56,18 @@ func (q Queue) isHandlers(family string) bool {
 	return false
 }
 
+// Taken counts the jobs in one of the queue's tables that a worker has taken and not acknowledged: the pending entries of
+// a stream, or the elements of the list into which the request for a job moves it.
+func (q Queue) Taken(t Table) (jobs int) {
+	isDestination := t.Kind == scenario.ProbeRedis && len(q.Fetch) > 1 && general(q.Fetch[1]) == t.Name && q.Fetch[0] != q.Fetch[1]
+	for _, row := range t.Rows {
+		if inList := row.Key == ""; row.Pending || inList && isDestination {
+			jobs++
+		}
+	}
+	return jobs
+}
+
 // Pattern returns the namespace of one of the queue's tables, or only its name if the handler writes there too.
 func (q Queue) Pattern(name string) string {
 	for other, isQueues := range q.Keys {

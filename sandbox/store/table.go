@@ -46,6 +46,8 @@ type Row struct {
 	Expires bool // the server is going to remove the row by itself
 	// Until is the time at which it does so. It is zero if that is unknown, and in all but a whole table.
 	Until time.Time `json:",omitzero"`
+	// Pending marks an entry of a stream that a group has read and not acknowledged. It is set only in a whole table.
+	Pending bool `json:",omitempty"`
 }
 
 // Unread is a place that could not be read.

@@ -94,6 +94,9 @@ func (s *redisReader) whole(ctx context.Context, names []string, visit Visit) er
 			return fmt.Errorf("read the expiries: %w", err)
 		}
 		for _, k := range s.order {
+			if err := s.markPending(ctx, k); err != nil {
+				return fmt.Errorf("read the pending entries of %s: %w", k.name, err)
+			}
 			visit(k.name, Table{Name: k.family, Rows: k.rows}, k.err)
 		}
 	}

@@ -57,7 +57,7 @@ func (q *inquiry) outsideThePath() bool {
 	return q.causeIs(
 		"auto-ack", "queue-deleted", "dropped", "delivery-limit", "unsubscribed", "starts-at-latest", "passed-over",
 		"offset-too-high", "offset-too-low", "mixed-filters", "child-stopped", "never-returned", "parked", "not-consuming",
-		"overflowed", "never-committed",
+		"overflowed", "never-committed", "never-acknowledged",
 	)
 }
 

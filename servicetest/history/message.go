@@ -48,6 +48,8 @@ type Message struct {
 	Awaits string `json:"awaits,omitempty"`
 	// Uncommitted is set if the runs without a fault have left a step for the message in an open transaction.
 	Uncommitted Uncommitted `json:"uncommitted,omitzero"`
+	// Unacked is set if the runs without a fault have never acknowledged the job. It says what shows that.
+	Unacked string `json:"unacked,omitempty"`
 }
 
 // Recognized returns how often the message itself has been delivered.
@@ -83,10 +85,14 @@ type Work struct {
 	Raced    bool `json:"raced,omitempty"`    // two running instances have changed data for the message
 	Survived bool `json:"survived,omitempty"` // the instance that acknowledged has outlived the trial
 	// Concluded is set if the worker has ended the latest delivery of a job as it ends a finished job.
-	Concluded bool   `json:"concluded,omitempty"`
-	Crowded   bool   `json:"crowded,omitempty"`  // the worker had other jobs too, whose requests look the same
-	Orphaned  bool   `json:"orphaned,omitempty"` // the worker has ended during that delivery
-	Posts     []Post `json:"posts,omitempty"`
+	Concluded bool `json:"concluded,omitempty"`
+	Crowded   bool `json:"crowded,omitempty"`  // the worker had other jobs too, whose requests look the same
+	Orphaned  bool `json:"orphaned,omitempty"` // the worker has ended during that delivery
+	// Retaken counts how often the worker's fetch has brought the job again after the worker had come to rest. Readded is set if
+	// the worker has named the job in a change to the queue's server, and so may have added it again.
+	Retaken int    `json:"retaken,omitempty"`
+	Readded bool   `json:"readded,omitempty"`
+	Posts   []Post `json:"posts,omitempty"`
 }
 
 // Post is an HTTP POST or a mail about a message.

@@ -24,6 +24,9 @@ const EventsTo = "the events to "
 // LateWork is the place of a gap for a program whose clock could not be moved.
 const LateWork = "late work"
 
+// Acks is the place of a gap for a worker whose jobs come back without a fault.
+const Acks = "acks"
+
 // Gap is a place that mqlab could not compare.
 type Gap struct {
 	Place string `json:"place"`

@@ -54,8 +54,11 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 	if err := requireWork(j.history); err != nil { // no fault may run without work to compare
 		return "", err
 	}
+	if j.baseline = j.neverAcknowledged(runs); j.baseline.Messages != nil {
+		return j.outcomeOfBaseline(), nil
+	}
 	open := openTransactions(batch, runs.watched, runs.varied)
-	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.unfollowed(), j.failing(batch, runs), j.usual.RepeatedCalls(), open))
+	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.unfollowed(), j.failing(batch, runs), j.usual.RepeatedCalls(), open, j.returningJobs(runs)))
 	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.refusedSteps(&j.history.Profile), j.writtenLogs(&j.history.Profile)))
 	state.Gaps = withSteps(state.Gaps, j.usual.UnseenSteps(j.history.Profile.One))
 	if j.baseline, err = j.compare(batch, reference); err != nil {

@@ -131,6 +131,9 @@ func (r *running) addChange(f *Look, c store.Change, queue store.Queue) {
 	case table.InQueue:
 		f.Exempt.Add(place, table)
 		f.Queues = append(f.Queues, queue.Pattern(t.Name))
+		if queue.Taken(t) >= max(1, len(f.Numbers)) {
+			f.Pending = place.Name
+		}
 	case t.Kind == scenario.ProbeRedis && t.Store == queue.Server:
 		r.addQueueKeys(f, place, table)
 	case isFile && !r.isWork(t, f.Numbers):

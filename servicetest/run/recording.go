@@ -41,6 +41,8 @@ type Look struct {
 	compare.Changes
 	Gaps   []history.Gap // the places that could not be listed
 	Queues []string      // name the records of a job queue
+	// Pending names the one of them that holds as many unacknowledged jobs as the run has had messages, or is empty.
+	Pending string `json:",omitempty"`
 
 	Uncommitted map[string]history.Uncommitted `json:",omitempty"` // see ledger.Records
 	RolledBack  []string                       `json:",omitempty"` // likewise

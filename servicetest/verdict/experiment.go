@@ -28,6 +28,12 @@ var (
 		reason:  "reported as done, but its step %s was neither committed nor rolled back when the program had come to rest",
 		advice:  "commit that transaction before the message counts as done; a step after the last commit begins a new transaction",
 	}
+	neverAcknowledged = &cause{
+		word:    "never-acknowledged",
+		outcome: evidence.Stuck,
+		reason:  "its work is done, but %s",
+		advice:  "acknowledge or delete each job after its work, with the names by which it was fetched, and check the queue's answer",
+	}
 )
 
 // checkEvents is Events.Check. An event is missing only if the reference has it.

@@ -70,6 +70,8 @@ func (v *view) whyHarmed(m *history.Message) *diagnosis {
 	switch {
 	case m.Uncommitted.Step != "":
 		return neverCommitted.quoting(m.Uncommitted.Step)
+	case m.Unacked != "":
+		return neverAcknowledged.detailed(m.Unacked)
 	case m.Overshot:
 		return offsetTooHigh.plain()
 	case v.overTheLimit(m):

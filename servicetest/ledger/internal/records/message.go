@@ -33,6 +33,7 @@ type Message struct {
 	traffic   traffic.Log
 	work      work.Item
 	job       jobs.Job
+	fetch     string         // names the request that has first brought the job
 	partition wire.Partition // of the latest delivery
 	numbered  bool           // the user's command has published it with a readable number
 	latest    int            // the part that was sent last

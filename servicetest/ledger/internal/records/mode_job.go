@@ -1,6 +1,8 @@
 package records
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"time"
@@ -45,7 +47,9 @@ func (worker) change(r Recorder, m moment.Moment, data []byte) (_ moment.Moment,
 		}
 	}
 	for _, n := range m.Numbers {
-		r.messages[n].job.Touched = r.now()
+		job := r.messages[n]
+		job.job.Touched = r.now()
+		job.Work.Readded = job.Work.Readded || m.Target == r.Queue.Server && !m.Reads
 	}
 	if !poll && by.worker.Progresses(m) {
 		r.Moved = r.now()
@@ -81,7 +85,8 @@ func (r Recorder) Received(m moment.Moment, data []byte) (numbers []string) {
 	}
 	r.producer.fetching = r.CallsProgram() && r.mayHaveJob()
 	inHand := func(n string) bool { return slices.Contains(by.handler.Hand, &r.messages[n].work) }
-	numbers, guessed := by.worker.JobsIn(m.Target, len(data), r.Answered(m, data), r.jobTrial())
+	answer := r.Answered(m, data)
+	numbers, guessed := by.worker.JobsIn(m.Target, len(data), answer, r.jobTrial())
 	numbers = slices.DeleteFunc(numbers, inHand)
 	if len(numbers) == 0 {
 		return nil
@@ -99,9 +104,23 @@ func (r Recorder) Received(m moment.Moment, data []byte) (numbers []string) {
 		r.fetched(r.messages[n], data)
 		if guessed {
 			r.messages[n].Guessed++
+		} else {
+			r.messages[n].cameWith(answer.Request)
 		}
 	}
 	return numbers
+}
+
+// cameWith takes the request whose answer has the job. Another one than the first may only list the job.
+func (m *Message) cameWith(request moment.Moment) {
+	fetch := "a push"
+	if answersInTurn(request) {
+		fetch = fmt.Sprint(request.ToQueue(nil).Name(), request.Code)
+	}
+	if m.fetch == fetch {
+		m.Work.Retaken++
+	}
+	m.fetch = cmp.Or(m.fetch, fetch)
 }
 
 func (r Recorder) fetched(m *Message, data []byte) {

@@ -77,3 +77,19 @@ cases:
     why: The program ends after a refusal, so the order comes again.
     truth: {verdict: SAFE}
     run: notices
+  ack-names-another-group:
+    why: XACK answers 0, so every job stays pending. The work is idempotent.
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: never-acknowledged, line: none}
+    run: BUG=1 on_stream -- python other_group.py
+  ack-names-another-group-fixed:
+    why: Each entry is acknowledged after its idempotent work.
+    truth: {verdict: SAFE}
+    run: on_stream -- python other_group.py
+  ack-is-missing:
+    why: JetStream delivers each job again every 30 s. The work is idempotent.
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: never-acknowledged, line: none}
+    run: BUG=1 on_nats
+  ack-is-missing-fixed:
+    why: Each job is acknowledged after its idempotent work.
+    truth: {verdict: SAFE}
+    run: on_nats
