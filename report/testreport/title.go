@@ -21,6 +21,8 @@ func (d *defect) title() string {
 		return "each start of the program erases its earlier work"
 	case d.finding.Cause == "never-committed":
 		return "without any fault, a part of the work is never committed"
+	case d.finding.Cause == "never-acknowledged":
+		return "without any fault, a finished job is never acknowledged"
 	case d.index == 0 && race != nil:
 		return "without any fault, a race between two handlers " + d.effect()
 	case d.blame.Sides == evidence.SidesBatch:
