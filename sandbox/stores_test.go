@@ -160,6 +160,31 @@ func TestChangesListTheIDsOfConnections(t *testing.T) {
 	}
 }
 
+func TestHeldRowsCannotBeClaimed(t *testing.T) {
+	for _, kind := range []scenario.ProbeKind{scenario.ProbePostgres, scenario.ProbeMySQL} {
+		t.Run(string(kind), func(t *testing.T) {
+			address := original(t, kind)
+			execute(t.Context(), t, address, "CREATE TABLE jobs (id int PRIMARY KEY)")
+			w := openWorld(t, configOf(scenario.Test{Probe: address + ": SELECT id FROM jobs"}))
+			w.save()
+			w.execute(address, "INSERT INTO jobs VALUES (7)")
+			c := w.expectChanges("jobs -0 +1").Changes[0]
+			hold := func(during func() error) error {
+				return w.HoldRows(t.Context(), c.After.Store, c.Database, []string{c.After.Name}, during)
+			}
+			must(t, hold(func() error {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+				defer cancel()
+				if w.HoldRows(ctx, c.After.Store, c.Database, []string{c.After.Name}, func() error { return nil }) == nil {
+					t.Error("another transaction has got the held row")
+				}
+				return nil
+			}))
+			must(t, hold(func() error { return nil }))
+		})
+	}
+}
+
 func TestEmptyServer(t *testing.T) {
 	// Nothing but its first bytes tells which server a client wants, and each client insists on TLS.
 	for kind, client := range map[scenario.ProbeKind]string{

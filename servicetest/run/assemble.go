@@ -115,7 +115,7 @@ func (r *running) addMessages() {
 func (r *running) addFaults() {
 	patience := Patience(r.Scenario)
 	r.Injector = &inject.Injector{
-		BeforeFollowUp: r.beforeFollowUp, Invariants: r.Invariants, Done: r.Done, Outage: r.Test.Outage.Std(), Patience: patience, Source: r.Source,
+		BeforeFollowUp: r.beforeFollowUp, HoldJobs: r.holdJobs, Invariants: r.Invariants, Done: r.Done, Outage: r.Test.Outage.Std(), Patience: patience, Source: r.Source,
 		Setup: r.Setup, Profile: r.Profile, Course: r.Course, Clock: r.Clock, Loop: r.Loop, Ledger: r.Ledger,
 		Supervisor: r.Supervisor, Prober: r.Prober, Client: r.client, Waiter: r.Waiter, Feeder: r.Feeder,
 	}

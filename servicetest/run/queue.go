@@ -1,12 +1,14 @@
 package run
 
 import (
+	"context"
 	"sync"
 	"time"
 
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/observe/operation"
 	"github.com/mqlab/mqlab/sandbox/store"
+	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/servicetest/ledger"
 )
 
@@ -73,4 +75,24 @@ func (r *running) queue() store.Queue {
 		return store.Queue{}
 	}
 	return use.Complete(q)
+}
+
+// holdJobs locks the waiting jobs of a queue in an SQL database while it calls a function. For any other queue, it only calls it.
+func (r *running) holdJobs(ctx context.Context, during func(locked bool) error) error {
+	d, err := r.world.Changes(ctx)
+	if err != nil {
+		return err
+	}
+	queue := r.queue()
+	var database string
+	var tables []string
+	for _, c := range d.Changes {
+		if t := c.After; queue.Has(t) && (t.Kind == scenario.ProbePostgres || t.Kind == scenario.ProbeMySQL) {
+			database, tables = c.Database, append(tables, t.Name)
+		}
+	}
+	if tables == nil {
+		return during(false)
+	}
+	return r.world.HoldRows(ctx, queue.Server, database, tables, func() error { return during(true) })
 }

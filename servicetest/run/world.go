@@ -42,6 +42,7 @@ type World interface {
 	Holds(server string) (inside, copied bool)
 	AdvanceSequences(ctx context.Context, steps func() int64) (moved []int64, _ error)
 	AdvanceCounter(ctx context.Context, server, database, key string, by int64) error
+	HoldRows(ctx context.Context, server, database string, tables []string, during func() error) error
 }
 
 // Environment is what a world gives to a single run.

@@ -12,6 +12,7 @@
 //   - An ignored timeout of a flush is missed if it exceeds the outage, or if a consumer writes nothing after its publish.
 //   - A frozen instance continues once the second has slept for about a second, and a sweeper is held for a few seconds,
 //     because it may have a lease. Races with longer pauses are missed.
+//   - Two workers meet inside their claims only if the queue is an SQL table, and the program does not add the jobs itself.
 //   - If an outage ends a loop whose work only changes totals, that is found only by the rows that stay in its inbox. The
 //     clock must skip.
 //   - In an extended outage, a retry loop gets about 200 skips, so a higher limit of attempts may not run out.
@@ -43,22 +44,24 @@ import (
 type Injector struct {
 	// BeforeFollowUp is called before a message that only shows whether the program still works. It can call that off.
 	BeforeFollowUp func(context.Context, *ledger.Trial) (send bool, _ error)
-	Outage         time.Duration // the user's choice, or 0
-	Patience       time.Duration
-	Setup          *history.Setup
-	Profile        *history.Profile
-	Course         *history.Course
-	Clock          *clock.Clock
-	Loop           *loop.Loop
-	Ledger         *ledger.Ledger
-	Source         sources.Source
-	Supervisor     *instance.Supervisor
-	Prober         *probes.Prober
-	Invariants     *probes.Invariants
-	Done           *done.Tracker
-	Client         *request.Client
-	Waiter         *wait.Waiter
-	Feeder         *feed.Feeder
+	// HoldJobs calls a function, while the waiting jobs are locked if their queue has locks.
+	HoldJobs   func(ctx context.Context, during func(locked bool) error) error
+	Outage     time.Duration // the user's choice, or 0
+	Patience   time.Duration
+	Setup      *history.Setup
+	Profile    *history.Profile
+	Course     *history.Course
+	Clock      *clock.Clock
+	Loop       *loop.Loop
+	Ledger     *ledger.Ledger
+	Source     sources.Source
+	Supervisor *instance.Supervisor
+	Prober     *probes.Prober
+	Invariants *probes.Invariants
+	Done       *done.Tracker
+	Client     *request.Client
+	Waiter     *wait.Waiter
+	Feeder     *feed.Feeder
 
 	race     atomic.Pointer[pollerRace]
 	stalled  []fault.Hazard // see plan.Situation

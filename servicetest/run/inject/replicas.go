@@ -21,8 +21,16 @@ func (a *attempt) startSecond(ctx context.Context) (first, second *ledger.Instan
 	return a.Supervisor.Other(), a.Supervisor.Latest(), err
 }
 
-func (a *attempt) Join(ctx context.Context) error {
-	first, second, err := a.startSecond(ctx)
+// Join gives workers half of the fault's further jobs as a backlog, unless only a running one can add them.
+func (a *attempt) Join(ctx context.Context) (err error) {
+	var first, second *ledger.Instance
+	further := a.trial.Fault.Meanwhile
+	if a.Profile.Source.Jobs && !a.Feeder.CallsProgram() {
+		first, second, err = a.startOnBacklog(ctx, further/2)
+		further -= further / 2
+	} else {
+		first, second, err = a.startSecond(ctx)
+	}
 	if err != nil {
 		return err
 	}
@@ -31,18 +39,18 @@ func (a *attempt) Join(ctx context.Context) error {
 		return a.keptOut(ctx)
 	}
 	a.until(ctx, forSecond, timing.HandOver(a.Profile), func() bool { return second.Assigned })
-	if err := a.share(ctx, first, second); err != nil {
+	if err := a.share(ctx, first, second, further); err != nil {
 		return err
 	}
 	return a.part(ctx, timing.SecondInstance(a.Profile))
 }
 
-// share gives the fault's further messages to two instances, whose changes wait for each other.
-func (a *attempt) share(ctx context.Context, first, second *ledger.Instance) error {
+// share gives some further messages to two instances, whose changes wait for each other.
+func (a *attempt) share(ctx context.Context, first, second *ledger.Instance, messages int) error {
 	waits := timing.LockstepOf(a.Profile, a.Feeder.Took(), false)
 	a.Ledger.With(func(r *ledger.Records) { r.Lockstep(first, second, waits) })
 	a.beginRace(nil)
-	for lane := range a.trial.Fault.Meanwhile {
+	for lane := range messages {
 		if err := a.Feeder.Send(ctx, a.trial, lane); err != nil {
 			return err
 		}
@@ -141,7 +149,7 @@ func (a *attempt) leaveAmidTraffic(ctx context.Context, first *ledger.Instance) 
 func (a *attempt) inLockstep(ctx context.Context, first, second *ledger.Instance) error {
 	defer a.release()
 	defer a.endRace()
-	if err := a.share(ctx, first, second); err != nil {
+	if err := a.share(ctx, first, second, a.trial.Fault.Meanwhile); err != nil {
 		return err
 	}
 	w := timing.SecondInstance(a.Profile)

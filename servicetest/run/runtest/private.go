@@ -59,3 +59,8 @@ func (*Private) AdvanceSequences(context.Context, func() int64) ([]int64, error)
 
 // AdvanceCounter implements run.World.
 func (*Private) AdvanceCounter(context.Context, string, string, string, int64) error { return nil }
+
+// HoldRows locks nothing.
+func (*Private) HoldRows(_ context.Context, _, _ string, _ []string, during func() error) error {
+	return during()
+}

@@ -93,3 +93,11 @@ cases:
     why: Each job is acknowledged after its idempotent work.
     truth: {verdict: SAFE}
     run: on_nats
+  claim-without-lock:
+    why: The claim chooses its job without a lock, so two workers that ask at once both ship it.
+    truth: {verdict: NOT SAFE, hazard: instances, cause: raced, line: 'claim.py:17'}
+    run: BUG=1 on_table --assume resend,slow -- python claim.py
+  claim-without-lock-fixed:
+    why: The claim locks its job. A second send makes a second job, and the lease is not renewed.
+    truth: {verdict: SAFE, conditions: [poison, resend, slow]}
+    run: on_table --assume resend,slow -- python claim.py
