@@ -14,6 +14,8 @@ type Answer struct {
 	Unchanged bool
 	// Error is the text with which the server has refused the latest request, once the data completes its answer.
 	Error string
+	// Failed is set if any part of that request has failed, even if another may have worked.
+	Failed bool
 	// Staged names a change that waits for its commit: a statement or a command for which the server reports changed rows or
 	// documents, or a command that Redis has queued. The last word of a command is its collection or its key.
 	Staged string
@@ -78,7 +80,7 @@ func (c *Connection) Read(data []byte) (a Answer) {
 		c.loseStep()
 	}
 	if a.Plain, c.round.plain = c.round.plain, nil; !c.outOfStep && l.idle() && !c.Incomplete() {
-		a.Error, a.Staged = c.round.refusal(), c.transaction.stage(&c.round)
+		a.Error, a.Failed, a.Staged = c.round.refusal(), c.round.failure != "", c.transaction.stage(&c.round)
 		a.Unchanged = c.settle()
 	}
 	return a

@@ -89,18 +89,19 @@ const (
 
 // The reasons for a fault that cannot happen to the program. SentOnce is followed by the command's error.
 const (
-	OwnOffsets   = "the program keeps its own offsets"
-	NeedsOffsets = "the program does not start without committed offsets"
-	NoDismissal  = "this broker does not end the program's subscription in that way"
-	NoConfirm    = "the command does not wait for a confirm"
-	Heartbeats   = "they name no message and do not keep step with the messages, like heartbeats"
-	SentOnce     = "the command does not send a message twice"
+	OwnOffsets       = "the program keeps its own offsets"
+	NeedsOffsets     = "the program does not start without committed offsets"
+	NoDismissal      = "this broker does not end the program's subscription in that way"
+	NoConfirm        = "the command does not wait for a confirm"
+	Heartbeats       = "they name no message and do not keep step with the messages, like heartbeats"
+	SentOnce         = "the command does not send a message twice"
+	RefusesTruncated = "the queue's server refuses a truncated job"
 )
 
 // DoesNotApply reports whether the reason for an untried fault is that it cannot happen to the program.
 func DoesNotApply(reason string) bool {
 	reason, _, _ = strings.Cut(reason, ": ")
-	return slices.Contains([]string{OwnOffsets, NeedsOffsets, NoDismissal, NoConfirm, Heartbeats, SentOnce}, reason)
+	return slices.Contains([]string{OwnOffsets, NeedsOffsets, NoDismissal, NoConfirm, Heartbeats, SentOnce, RefusesTruncated}, reason)
 }
 
 // LeftOut reports whether the reason for an untried fault is one of the user's flags.

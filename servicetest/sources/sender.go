@@ -82,7 +82,7 @@ func (s *sender) run(ctx context.Context, p Parcel) (err error) {
 func (s *sender) execute(ctx context.Context, p Parcel, output io.Writer) (struck bool, err error) {
 	switch {
 	case p.Truncate:
-		return s.command.SendJobTruncated(ctx, p.Fixture, output)
+		return s.command.SendJobTruncated(ctx, p.Fixture, p.Queue, output)
 	case p.LoseConfirm && s.Scenario.Jobs():
 		return s.command.SendJobLosingAnswer(ctx, p.Fixture, output)
 	case p.LoseConfirm:
@@ -96,10 +96,14 @@ func (s *sender) execute(ctx context.Context, p Parcel, output io.Writer) (struc
 // outcome returns the error of Source.Send for the result of the user's command.
 func outcome(p Parcel, struck bool, err error) error {
 	switch {
+	case errors.Is(err, command.ErrEncrypted):
+		return fmt.Errorf("%w, because %w", ErrWhole, command.ErrEncrypted)
 	case err != nil && !struck:
 		return history.Obstacle{Err: err}
-	case err != nil && p.Truncate:
+	case errors.Is(err, command.ErrRefused):
 		return ErrRefused
+	case err != nil && p.Truncate:
+		return ErrUnsent
 	case err != nil:
 		return fmt.Errorf("%w: %w", ErrGaveUp, err)
 	case p.Truncate && !struck:

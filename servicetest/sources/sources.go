@@ -43,8 +43,9 @@ type Parcel struct {
 	Lane  int
 	Again bool // the message has been sent before, so its seed has run
 	Raw   bool // mqlab's own producer sends Body, even if the test has a command for sending
-	// Truncate makes the job of the user's command malformed on its way to the queue.
+	// Truncate makes the job of the user's command malformed on its way to the queue, whose server Queue names.
 	Truncate bool
+	Queue    string
 	// LoseConfirm hides the broker's first confirm from the user's command.
 	LoseConfirm bool
 	// Observe gets each publish of the user's command before the broker does. It may be nil.
@@ -61,8 +62,10 @@ var (
 	ErrNoConfirm = errors.New(history.NoConfirm)
 	// ErrWhole means that the job was sent, and that it had no JSON to truncate.
 	ErrWhole = errors.New("the command sends no JSON that mqlab could truncate")
-	// ErrRefused means that the command has failed after its job was truncated.
-	ErrRefused = errors.New("the queue refuses a truncated job")
+	// ErrRefused means that the queue's server has refused the truncated job.
+	ErrRefused = errors.New(history.RefusesTruncated)
+	// ErrUnsent means that the command has failed for another reason after its job was truncated.
+	ErrUnsent = errors.New("the command fails if mqlab truncates its job, although the queue has not refused it")
 	// ErrGaveUp means that the command has failed after its confirm was lost.
 	ErrGaveUp = errors.New("the command has failed after its confirm was lost")
 )

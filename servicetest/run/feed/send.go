@@ -174,10 +174,10 @@ func (f *Feeder) sendTruncated(ctx context.Context, m *ledger.Message) error {
 
 func (f *Feeder) sendTruncatedJob(ctx context.Context, t *ledger.Trial, m *ledger.Message) error {
 	p := parcelOf(m)
-	p.Truncate = true
+	p.Truncate, p.Queue = true, f.Profile.Jobs.Server
 	f.Ledger.With(func(*ledger.Records) { m.Malformed = true })
 	err := f.dispatch(ctx, m, p)
-	if !errors.Is(err, sources.ErrWhole) && !errors.Is(err, sources.ErrRefused) {
+	if !errors.Is(err, sources.ErrWhole) && !errors.Is(err, sources.ErrRefused) && !errors.Is(err, sources.ErrUnsent) {
 		return err
 	}
 	f.Ledger.With(func(*ledger.Records) { t.Missed = err.Error() })

@@ -101,3 +101,7 @@ cases:
     why: The claim locks its job. A second send makes a second job, and the lease is not renewed.
     truth: {verdict: SAFE, conditions: [poison, resend, slow]}
     run: on_table --assume resend,slow -- python claim.py
+  column-refuses-truncated-job:
+    why: The work is idempotent, and a column of the type jsonb can hold no truncated job.
+    truth: {verdict: SAFE}
+    run: on_table --env PGSSLMODE=disable -- python json_job.py
