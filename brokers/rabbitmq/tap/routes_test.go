@@ -2,6 +2,7 @@ package tap
 
 import (
 	"testing"
+	"time"
 
 	"github.com/mqlab/mqlab/brokers/wire/amqp"
 )
@@ -31,6 +32,16 @@ func TestAnEventIsFollowedToItsQueues(t *testing.T) {
 		publish.Message.DeliveryMode, publish.Message.Headers = persistent, amqp.Fields("by", "mail")
 		if got := r.isTransient(publish); got != want {
 			t.Errorf("%s: transient is %t", key, got)
+		}
+	}
+}
+
+func TestTheLeaseIsTheTimeoutOfTheQueue(t *testing.T) {
+	tap := &tap{routes: newRoutes()}
+	tap.routes.note(amqp.Method{ID: amqp.QueueDeclare, Queue: "quick", Arguments: amqp.Fields("x-consumer-timeout", int32(60000))}, "")
+	for queue, want := range map[string]time.Duration{"quick": time.Minute, "other": consumerTimeout} {
+		if got := tap.subscription(amqp.Method{Queue: queue}).Lease; got != want {
+			t.Errorf("%s: the lease is %s", queue, got)
 		}
 	}
 }

@@ -6,9 +6,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -351,7 +353,18 @@ func (t *tap) subscribed(c *channel, m amqp.Method, tag string) {
 func (t *tap) subscription(m amqp.Method) wire.Subscription {
 	q := t.declared[m.Queue]
 	return wire.Subscription{To: m.Queue, Settled: m.NoAck, Transient: q.ID != 0 && !q.Durable,
-		Vanishes: q.AutoDelete || q.Exclusive, Lease: consumerTimeout, Silence: t.heartbeat}
+		Vanishes: q.AutoDelete || q.Exclusive, Lease: leaseOf(m, t.routes.queue(m.Queue)), Silence: t.heartbeat}
+}
+
+// leaseOf returns the consumer timeout that a consumer or else its queue asks for.
+func leaseOf(consumer, queue amqp.Method) time.Duration {
+	for _, arguments := range []amqp.Table{consumer.Arguments, queue.Arguments} {
+		value, _ := arguments.Get("x-consumer-timeout")
+		if milliseconds, err := strconv.ParseInt(fmt.Sprint(value), 10, 64); err == nil && milliseconds > 0 {
+			return time.Duration(milliseconds) * time.Millisecond
+		}
+	}
+	return consumerTimeout
 }
 
 // take removes and returns the deliveries that an ack covers.

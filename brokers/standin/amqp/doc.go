@@ -11,7 +11,8 @@
 // silently.
 //
 // Known differences:
-//   - There is no consumer timeout.
+//   - There is no consumer timeout, so x-consumer-timeout has no effect. A test takes its lease from that argument.
+//   - A nack counts against x-delivery-limit, as before RabbitMQ 4.3.
 //   - Confirms are sent individually, after the message is enqueued.
 //   - A wrong password is rejected immediately, not after three seconds.
 //   - x-queue-mode, x-queue-version and x-queue-master-locator have no effect.
