@@ -389,6 +389,7 @@ type Queue struct {
 	Stream              bool          // an ack does not remove a message
 	// DefaultLimit is set if the broker's version decides how often a message may return before it is dropped.
 	DefaultLimit bool
+	Attempts     int  // the deliveries that the queue's limit allows, or else the default limit; 0: any number
 	NoTimeout    bool // the broker never takes a message away from a slow consumer
 }
 

@@ -157,6 +157,11 @@ func (i *inspector) Survey(ctx context.Context, d brokers.Destination) (map[stri
 		ttl, _ := q.setting("message-ttl").(float64)
 		found := brokers.Queue{Messages: q.Ready + q.Unacknowledged, Forwards: q.setting("dead-letter-exchange") != nil, TTL: time.Duration(ttl) * time.Millisecond}
 		found.Stream, found.DefaultLimit = q.Type == "stream", q.Type == "quorum" && q.setting("delivery-limit") == nil
+		if limit, set := q.setting("delivery-limit").(float64); set {
+			found.Attempts = max(0, int(limit)+1) // -1 turns the limit off
+		} else if found.DefaultLimit {
+			found.Attempts = brokers.DefaultDeliveryLimit + 1
+		}
 		found.NoTimeout = q.Type == "classic" && !timesClassicQueuesOut(i.s.conn.Properties["version"])
 		if q.Name == d.OnWire(d.Queue) {
 			found.Messages, found.Consumers = max(found.Messages, ready), consumers

@@ -8,7 +8,6 @@
 //     program declares itself, so it misses a transient queue of another service.
 //   - On RabbitMQ, a publish without confirms is refused by closing its channel. A consumer that acknowledges on that
 //     channel passes, although a full queue would drop its event silently.
-//   - RabbitMQ 4.3 no longer counts a nack against the delivery limit, but mqlab does.
 //   - On Pulsar, all topics move into the namespace of the broker's URL, and have a single partition.
 package wire
 
@@ -32,6 +31,7 @@ type Delivery struct {
 	Redelivered string   // the broker's mark: true, false, or empty if the broker has no mark
 	Settled     bool     // auto-ack: the broker forgets the message on delivery
 	Groupless   bool     // as in Subscription
+	Nacked      bool     // the program has given it back with basic.nack, and not with basic.reject
 }
 
 // Publication is a message that the program sends.

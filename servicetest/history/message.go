@@ -29,6 +29,7 @@ type Message struct {
 	Malformed bool `json:"malformed,omitempty"` // mqlab has truncated the body, or makes its writes fail
 	Optional  bool `json:"optional,omitempty"`  // the producer or the caller has seen a failure
 	Requeued  bool `json:"requeued,omitempty"`  // the program has asked for a redelivery
+	Nacked    bool `json:"nacked,omitempty"`    // it has last done so with RabbitMQ's basic.nack
 	Renamed   bool `json:"renamed,omitempty"`   // the message has arrived under more than one ID
 	Work      Work `json:"work,omitzero"`
 	Call      Call `json:"call,omitzero"`

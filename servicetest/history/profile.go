@@ -135,6 +135,8 @@ type Subscription struct {
 	NoTimeout bool          `json:"noTimeout,omitempty"` // this broker does not enforce Lease
 	// DropsAfter is the number of redeliveries after which RabbitMQ 4 drops a message of this queue, or 0.
 	DropsAfter int `json:"dropsAfter,omitempty"`
+	// Attempts is the number of deliveries after which the queue may drop or dead-letter a message, or 0.
+	Attempts int `json:"attempts,omitempty"`
 }
 
 // Rhythm describes when a program sends detached acks.

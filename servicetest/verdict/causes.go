@@ -178,7 +178,8 @@ var (
 		reason:  "returned to its quorum queue more than %s times, and RabbitMQ 4 then drops a message",
 		advice:  "retry through a delay queue, or give the queue a dead-letter exchange or a higher x-delivery-limit",
 	}
-	erased = &cause{
+	limitAfterNacks = deliveryLimit.saying("nacked more than %s times in a quorum queue, and RabbitMQ 4.0 to 4.2 then drop a message")
+	erased          = &cause{
 		word:    "erased",
 		outcome: evidence.Lost,
 		reason:  "done earlier, but gone after this fault",
@@ -390,6 +391,8 @@ var (
 	}
 	circlesAsDuplicate = circles.with("its work had been stored before the fault, but it came again and again for %s, and was never acknowledged",
 		"acknowledge a message also when you find that it is already stored")
+	nackCircles = circles.with("a bad message was nacked %s times, until the queue's delivery limit; RabbitMQ 4.3 and later count no nack, and deliver it for ever",
+		"give a message back with basic.reject, which counts in every version, or reject it without requeue")
 	poisonEnds    = crashLoop.with("a truncated message ends the program at every start: %s", setAside)
 	poisonCircles = circles.with("a truncated message circles: it was delivered %s times", setAside)
 	poisonBlocks  = hangs.with("after a truncated message, the program has finished no message for %s", setAside)

@@ -86,3 +86,16 @@ func TestAGoodMessageThatIsLostWithABadOneCounts(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyARejectMayRelyOnTheDeliveryLimit(t *testing.T) {
+	t.Parallel()
+	for nacked, want := range map[bool]string{true: nackCircles.word, false: ""} {
+		h := experiments()
+		h.Profile.Subscription.Attempts = 6
+		m := &h.Messages[1]
+		m.Malformed, m.Nacked, m.Deliveries, m.Ending = true, nacked, 6, history.Dropped
+		if f := Findings(h)[1]; f.Cause != want {
+			t.Errorf("with a nack %t, the finding is %+v", nacked, f)
+		}
+	}
+}

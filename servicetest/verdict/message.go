@@ -79,6 +79,13 @@ func (v *view) overTheLimit(m *history.Message) bool {
 	return true
 }
 
+// nackedToTheLimit reports whether only the delivery limit has ended the nacks of a bad message. Since RabbitMQ 4.3 it
+// does not, and the verdict must not depend on the version of the test's broker.
+func (v *view) nackedToTheLimit(m *history.Message) bool {
+	attempts := v.Profile.Subscription.Attempts
+	return m.Malformed && m.Nacked && m.Ending == history.Dropped && attempts > 0 && m.Deliveries >= attempts
+}
+
 // malformed returns the truncated or poisoned message of a trial, or nil.
 func (v *view) malformed() *history.Message {
 	if i := slices.IndexFunc(v.own, func(m *history.Message) bool { return m.Malformed }); i >= 0 {

@@ -48,6 +48,9 @@ func (v *view) whyNotOnce(m *history.Message) *diagnosis {
 			return d
 		}
 	}
+	if v.nackedToTheLimit(m) {
+		return nackCircles.detailed(strconv.Itoa(m.Deliveries))
+	}
 	if v.rightlyMissing(m) {
 		return nil
 	}
@@ -74,6 +77,8 @@ func (v *view) whyHarmed(m *history.Message) *diagnosis {
 		return neverAcknowledged.detailed(m.Unacked)
 	case m.Overshot:
 		return offsetTooHigh.plain()
+	case v.overTheLimit(m) && m.Nacked:
+		return limitAfterNacks.detailed(strconv.Itoa(v.Profile.Subscription.DropsAfter))
 	case v.overTheLimit(m):
 		return deliveryLimit.detailed(strconv.Itoa(v.Profile.Subscription.DropsAfter))
 	case v.times[m.Number] > 1:

@@ -292,6 +292,9 @@ func (t *tap) actionFor(c *channel, m *amqp.Command, to io.Writer) action {
 		return t.commit(c, to)
 	case amqp.BasicNack, amqp.BasicReject:
 		ds := ofEntries(c.take(m.DeliveryTag, m.Multiple))
+		for _, d := range ds {
+			d.Nacked = m.ID == amqp.BasicNack
+		}
 		return func(context.Context, func() error) error { return t.watch.GivenBack(ds, m.Requeue) }
 	case amqp.BasicAck:
 		es := c.take(m.DeliveryTag, m.Multiple)

@@ -97,7 +97,7 @@ func (p *Profiler) describeSource(ctx context.Context) (err error) {
 	if source, ok := p.Source.(sources.Queue); ok {
 		_, err = p.Source.Pending(ctx)
 		q, sub := source.Queue(), &p.Profile.Subscription
-		sub.NoTimeout = q.NoTimeout
+		sub.NoTimeout, sub.Attempts = q.NoTimeout, q.Attempts
 		if q.DefaultLimit && !q.Forwards {
 			sub.DropsAfter = brokers.DefaultDeliveryLimit
 		}

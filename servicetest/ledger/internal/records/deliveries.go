@@ -148,7 +148,7 @@ func (r Recorder) GivenBack(ds []*wire.Delivery, numbers []string, requeued bool
 		m := r.messages[n]
 		m.work.AttemptFailed()
 		if requeued {
-			m.Requeued = true
+			m.Requeued, m.Nacked = true, ds[0].Nacked
 		} else {
 			m.Rejections++
 		}

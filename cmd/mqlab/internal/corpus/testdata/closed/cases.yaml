@@ -105,3 +105,11 @@ cases:
     why: The work is idempotent, and a column of the type jsonb can hold no truncated job.
     truth: {verdict: SAFE}
     run: on_table --env PGSSLMODE=disable -- python json_job.py
+  nack-until-the-limit:
+    why: Since RabbitMQ 4.3 a nack does not count against the delivery limit, so a malformed order returns for ever.
+    truth: {verdict: NOT SAFE, hazard: malformed, cause: circles, line: none}
+    run: BUG=1 orders --strict=malformed -- python limited.py
+  nack-until-the-limit-fixed:
+    why: A reject counts in every version, so the queue sets the order aside.
+    truth: {verdict: SAFE}
+    run: orders --strict=malformed -- python limited.py
