@@ -115,3 +115,18 @@ usage-log:
 inbox-counts-attempts:
   says: PASSED
   why: A count of deliveries looks like a quantity that was raised twice.
+uncommitted-in-wal:
+  line: none
+  why: A transaction of SQLite gets its line at its commit.
+closed-before-commit:
+  says: PASSED
+  why: A closed connection looks like a rollback, which the program may intend.
+closed-before-commit-of-journal:
+  says: PASSED
+  why: A closed connection looks like a rollback, which the program may intend.
+claim-without-lock:
+  line: 'claim.py:19'
+  why: The request that fetches a job precedes its path, so the repeated write stands in.
+stock-shares-the-prefix:
+  line: none
+  why: A request to the queue's server that mentions no job is left out of the path.
