@@ -77,6 +77,10 @@ func OfTest(d *report.Document, runs []Run, surroundings []string) *Page {
 	t := &test{Badge: badge(d.Test.Outcome, report.Passing(d.Test.Partial), "NOT SAFE"), Command: source.Shell(d.Test.Command...), Summary: d.Test.Summary,
 		Headline: capital(cmp.Or(d.Test.Headline, d.Test.Summary)), Defects: defectsOf(d), Facts: append(settings(sc), circumstances(runs[0])...),
 		Invocation: d.Test.Invocation, Lab: d.Test.Lab}
+	for _, line := range d.Test.Scope {
+		name, text, _ := strings.Cut(line, ": ")
+		t.Facts = append(t.Facts, fact{Name: capital(name), Text: text})
+	}
 	t.Hazards = hazardsOf(d)
 	for _, line := range d.Test.Work() {
 		t.Work += source.Printable(line, ' ') + "\n"

@@ -52,9 +52,9 @@ func (t *Test) scope() []string {
 	if untouched := h.State.Untouched; len(untouched) > 0 {
 		subject += "; never changed: " + firstFew(untouched)
 	}
-	never := "never tried: power failure, clock jump, a third instance, pairs of faults"
-	if slowest := max(h.Course.Timers, h.Course.Waited); slowest > 0 {
-		never += ", timers beyond " + roughly(slowest.Truncate(time.Minute))
+	never := "never tried: power failure, clock jump, a third instance, fault pairs"
+	if horizon := h.Course.Waited.Truncate(time.Minute); horizon > 0 {
+		never += ", a fault's effects after " + roughly(horizon)
 	}
 	return []string{subject, never}
 }

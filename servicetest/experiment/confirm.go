@@ -38,33 +38,43 @@ func (r *runner) confirm(ctx context.Context, l link) (*trial, error) {
 }
 
 // repeat returns the result of a fault that has failed once. A loop that counts its turns gets only one for each skip, so
-// work is lost only if it stays undone in many short skips.
+// a loss is repeated in short skips.
 func (r *runner) repeat(ctx context.Context, e *entry, first *trial) (*trial, error) {
 	pace := e.pace.Careful()
 	if first.Result.Outcome == evidence.Lost {
 		pace = wait.Fine
 	}
-	var recovered *trial // in short skips
-	for range repetitions {
-		again, err := r.try(ctx, e, pace)
+	var again []*trial
+	for len(again) < repetitions {
+		next, err := r.try(ctx, e, pace)
 		if errors.Is(context.Cause(ctx), ErrBudget) { // the failure must not pass for a fault that was left out
 			return first, nil
 		}
 		if err != nil {
 			return nil, err
 		}
-		switch fails := again.Result.Fails(); {
-		case fails && recovered != nil: // only the long skips lose the work
-			return recovered, nil
-		case fails:
+		isControl := len(again) == 1 && pace != wait.Fine && first.Result.Outcome == evidence.Lost
+		if next.Result.Fails() && (!isControl || next.Result.Outcome != evidence.Lost) {
 			r.with(func() { r.confirmed = append(r.confirmed, defectOf(first)) })
 			return first, nil
-		case pace == wait.Fine && again.finishedLate:
-			recovered, pace = again, e.pace.Careful()
 		}
+		if again = append(again, next); isControl {
+			pace = wait.Fine
+		} else if len(again) == 1 && next.finishedLate {
+			pace = e.pace.Careful()
+		}
+	}
+	if needsShortSkips(again) {
+		return again[0], nil
 	}
 	first.Finding = r.test.judge.Sporadic(first.Finding)
 	return first, nil
+}
+
+// needsShortSkips reports whether the pace alone explains a loss: a timer has done the work in short skips both before and
+// after a run that has lost it again in the usual ones.
+func needsShortSkips(again []*trial) bool {
+	return again[0].finishedLate && again[1].Result.Fails() && again[2].finishedLate
 }
 
 func waitedOut(t *trial, patience time.Duration) bool {

@@ -264,7 +264,6 @@ func (t *Test) result() *Result {
 	}
 	t.queue.complete(h)
 	h.State.Gaps, h.State.Untouched = judge.WithGaps(h.State.Gaps, slowTimerGaps(t.slow)), t.judge.Untouched(t.known.Tables)
-	h.Course.Timers = t.slow.Reached
 	findings := verdict.Findings(h)
 	dropHarmlessSteps(h, findings)
 	h.Path, h.Course.Waited = plan.Path(&h.Profile, h.Trials), h.Course.Horizon.Reached

@@ -111,8 +111,6 @@ type Course struct {
 	Spent Spent `json:"spent,omitzero"`
 	// Horizon is that of the last look.
 	Horizon Horizon `json:"horizon,omitzero"`
-	// Timers is the time up to which a run without a fault has let every timer fire, or 0 if that is only the horizon.
-	Timers time.Duration `json:"timers,omitempty"`
 	// CommitWait is how long the baseline run waits for the program's first commit.
 	CommitWait time.Duration `json:"commitWait,omitempty"`
 	// Unconnected is set if the program has run and never connected to the proxy.

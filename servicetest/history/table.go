@@ -61,7 +61,7 @@ const (
 	Conditional CellState = "condition"  // the fault has failed under a hazard that is assumed away
 	Failed      CellState = "failed"
 	Unseen      CellState = "unseen"  // the comparison would not notice the loss of the step, so the step has a gap
-	Untried     CellState = "untried" // the fault was left out or is undecided, which its own finding says
+	Untried     CellState = "untried" // a finding says why the fault was left out or is undecided
 	Empty       CellState = "empty"   // nothing else says that the evidence is missing
 )
 

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/mqlab/mqlab/evidence"
@@ -39,7 +40,11 @@ func ForEmptyCells(p *history.Profile, c history.Choice, seen Seen, planned []Fa
 
 // Table fills the table of a finished test. findings begins with one for each trial.
 func Table(h *history.History, findings []evidence.Finding, seen Seen) (table history.Table) {
-	e := results{h, findings}
+	e := results{h, findings, map[string]string{}}
+	all, _ := ForEmptyCells(&h.Profile, history.Choice{All: true}, seen, nil)
+	for _, f := range all {
+		e.follows[f.Name] = f.Follows
+	}
 	for _, r := range rowsOf(&h.Profile, seen) {
 		for i, n := range r.needs(&h.Profile, h.Setup.Choice) {
 			*r.Cells()[i] = e.cellOf(n)
@@ -54,6 +59,7 @@ func Table(h *history.History, findings []evidence.Finding, seen Seen) (table hi
 type results struct {
 	*history.History
 	findings []evidence.Finding
+	follows  map[string]string // Fault.Follows, by the name of each fault
 }
 
 // trialOf returns the index of a fault's trial, or -1.
@@ -84,8 +90,10 @@ func (e results) withoutTrial(f Fault) history.Cell {
 	if i := e.trialOf(f.Follows); i >= 0 && !f.IsNeededAfter(e.Trials[i].Sequel) {
 		return e.resultOf(i, ruleNothingMore)
 	}
-	if slices.ContainsFunc(e.findings, IsFailure) {
-		return history.Cell{State: history.Untried, Fault: f.Name, Why: "it waits for the cure of another fault's failure"}
+	for earlier := e.follows[f.Name]; earlier != ""; earlier = e.follows[earlier] {
+		if i := e.trialOf(earlier); i >= 0 && IsFailure(e.findings[i]) {
+			return history.Cell{State: history.Untried, Fault: f.Name, Why: fmt.Sprintf("it would only repeat the failure of %q", earlier)}
+		}
 	}
 	return history.Cell{State: history.Empty, Fault: f.Name, Why: "mqlab has no fault for it"}
 }

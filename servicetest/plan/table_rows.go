@@ -36,14 +36,22 @@ type tableRow struct {
 	followsCheck bool
 	// opensServer names the outage of LongOutages that begins at this step, or is empty.
 	opensServer string
+	// opensFile is set for the first write to a file. An outage from there on also meets a message that comes again.
+	opensFile bool
 }
 
 func rowsOf(p *history.Profile, seen Seen) []tableRow {
-	usual, outages := rowsOnPath(p, nil), firstOutages(p)
+	usual, outages, written := rowsOnPath(p, nil), firstOutages(p), map[string]bool{}
 	for i, r := range usual {
-		usual[i].opensServer = outages[r.Position]
+		file := moment.General(r.step.Database())
+		usual[i].opensServer, usual[i].opensFile = outages[r.Position], writesFile(r.step) && isWork(p, r.step) && !written[file]
+		written[file] = true
 	}
 	return slices.Concat(usual, unseenAck(p), rowsOfFirstMessage(p, seen.Hidden), rowsOfBatch(p), rowsOfRareWork(p, seen.Rare))
+}
+
+func writesFile(m moment.Moment) bool {
+	return m.Works() && !slices.Contains([]string{moment.Send, moment.Publish, moment.Push}, m.Verb)
 }
 
 // unseenAck returns the row of an ack that the line lacks, because it comes with a later message or is a request to a job

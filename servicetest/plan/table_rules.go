@@ -13,7 +13,7 @@ const (
 	ruleNothingLeft  = "no lasting step follows"
 	ruleLostAck      = "an ack or an answer that fails only brings the message again, as the crash before it does"
 	ruleNoStore      = "the step changes no store"
-	ruleNothingMore  = "after an error here, the program asks that server for nothing more, so an outage is no worse"
+	ruleNothingMore  = "after an error here, the program asks that store for nothing more, and another outage meets its next attempt"
 	ruleNoErrorReply = "the program has absorbed the error, and only an outage can make the step fail for good"
 	ruleLockstep     = "two instances have made their steps in turns"
 	ruleAlone        = "the broker lets only one consumer read"
@@ -97,13 +97,15 @@ func (r tableRow) outageNeed() need {
 		return standIn(r.opensServer, "")
 	case r.step.Verb == moment.Push:
 		return need{rule: ruleNoStore}
-	case r.step.Verb != moment.Send && r.step.Verb != moment.Publish, r.crash.Name == "":
+	case writesFile(r.step), r.crash.Name == "":
 		n.fault = r.derive(r.failure, fault.FileOutage, prefix)
 	default:
 		n.fault, n.longer = r.derive(r.crash, fault.LongOutage, prefix), r.derive(r.crash, fault.ExtendedOutage, "longer "+prefix)
 		n.longer.Follows = n.fault.Name
 	}
-	n.fault.Follows = r.singleError().Name
+	if !r.opensFile {
+		n.fault.Follows = r.singleError().Name
+	}
 	return n
 }
 

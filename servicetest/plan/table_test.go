@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/observe/moment"
+	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/history"
 )
 
@@ -106,5 +107,29 @@ func TestSequel(t *testing.T) {
 				t.Errorf("after %q: got %q, want %q", later, got, want)
 			}
 		}
+	}
+}
+
+func TestEachFileGetsAnOutageWhateverItsErrorsShow(t *testing.T) {
+	write := func(text string) moment.Moment {
+		return moment.Moment{Verb: "write", Target: "orders", Text: text, Thread: 1}
+	}
+	rename := moment.Moment{Verb: "rename", Target: "orders", Thread: 1}
+	faults, _ := ForEmptyCells(profileOf(moment.Line{{Verb: moment.Delivery}, write("a"), rename}), history.Choice{}, Seen{}, nil)
+	var certain []bool
+	for _, f := range allOf(faults, ofKind(fault.FileOutage)) {
+		certain = append(certain, f.Follows == "")
+	}
+	if !slices.Equal(certain, []bool{true, false}) {
+		t.Errorf("the outages that follow no error are %v", certain)
+	}
+}
+
+func TestAnAcceptedFailureHidesNoOtherEmptyCell(t *testing.T) {
+	h := &history.History{Profile: *twoWrites(), Trials: []history.Trial{{Where: "there"}}}
+	h.Trials[0].Fault.Name = "error at INSERT INTO shipments VALUES (#)"
+	table := Table(h, []evidence.Finding{{Outcome: evidence.Lost, Warning: true, Tolerated: "--accept"}}, Seen{})
+	if table[0].Crash.State != history.Empty || table[1].Outage.State != history.Untried {
+		t.Errorf("the table is %+v", table)
 	}
 }

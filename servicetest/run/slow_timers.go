@@ -12,7 +12,6 @@ import (
 
 // SlowTimers is what the program does when more time passes than the horizon.
 type SlowTimers struct {
-	Reached time.Duration // the time for which it has run
 	// Places names the tables, keys, files and events that only such a timer has written, the first time within After.
 	Places []string
 	After  time.Duration
@@ -46,8 +45,8 @@ func FindSlowTimers(ctx context.Context, w World, k Knowledge, found *SlowTimers
 
 // coast doubles the time until a place is written that is not among the busy ones, or until the program has ended.
 func (r *running) coast(ctx context.Context, settled *compare.Changes, busy []string, found *SlowTimers) error {
-	for found.Reached = r.skipped(); found.Reached < timing.SlowestTimer; {
-		alive, err := r.Waiter.Coast(ctx, min(found.Reached, timing.SlowestTimer-found.Reached))
+	for passed := r.skipped(); passed > 0 && passed < timing.SlowestTimer; passed = r.skipped() {
+		alive, err := r.Waiter.Coast(ctx, min(passed, timing.SlowestTimer-passed))
 		if err != nil {
 			return err
 		}
@@ -62,7 +61,6 @@ func (r *running) coast(ctx context.Context, settled *compare.Changes, busy []st
 		if found.After > 0 || !alive {
 			break
 		}
-		found.Reached = r.skipped()
 	}
 	return nil
 }

@@ -19,9 +19,11 @@ func (a *Tester) ignoreLogs(ctx context.Context, checked testFlags, flags *pflag
 		return nil
 	}
 	logs, err := a.findLogs(ctx, checked)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
 	if err != nil {
 		a.Say("a dry run has not worked, so init has not looked for log files: %v", err)
-		return ctx.Err()
 	}
 	for _, log := range logs {
 		a.Say("ignoring %s, which is named like a log; remove it from ignore if it holds work, such as records for billing", log)
@@ -38,7 +40,7 @@ func (a *Tester) findLogs(ctx context.Context, f testFlags) (logs []string, err 
 		return nil, fmt.Errorf("create a folder for the dry run: %w", err)
 	}
 	defer os.RemoveAll(f.runs) //nolint:errcheck // it is a temporary folder
-	f.Dry, f.noLines, f.report = true, true, ""
+	a.forInit, f.Dry, f.noLines, f.report = true, true, true, ""
 	d, err := a.runTest(ctx, &f, io.Discard)
 	if err != nil {
 		return nil, err

@@ -60,7 +60,6 @@ func endedAtFailedRun(t *testreport.Test) bool {
 
 // explain prints the notes of a finished test, and the clues to a failed set-up.
 func (a *Tester) explain(t *testreport.Test, clues servicetest.Clues) {
-	a.printForecast(t.History.Course.Forecast)
 	failed := t.BaselineFailed()
 	if failed && clues.Rows > 0 && t.History.Course.Obstacle == "" {
 		a.Note("  the probe has found %d rows, such as %.100q, and none has the number of one of this run's messages: "+

@@ -28,6 +28,7 @@ type Tester struct {
 
 	surveyed sync.Map  // the lines about the sandbox that the search for the queue has printed
 	found    *searched // nil without such a search
+	forInit  bool      // the user has not asked for the dry run
 }
 
 // Commands returns the commands of this package.

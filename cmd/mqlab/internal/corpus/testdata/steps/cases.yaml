@@ -28,6 +28,14 @@ cases:
     why: The third error ends the program, so the message comes again.
     truth: {verdict: SAFE}
     run: STORE=sqlite orders -- python shipment.py
+  file-fails-at-both-deliveries:
+    why: An order is acknowledged after its second error, so it is lost if the database stays locked.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: retries-exhausted, line: 'second_chance.py:15'}
+    run: BUG=1 orders -- python second_chance.py
+  file-fails-at-both-deliveries-fixed:
+    why: The second error ends the program.
+    truth: {verdict: SAFE}
+    run: orders -- python second_chance.py
   first-of-its-name:
     why: An error at the insert of a new shop drops the order. Only the first message comes there.
     truth: {verdict: NOT SAFE, hazard: errors, cause: error-swallowed, line: 'new_shop.py:16'}
