@@ -16,7 +16,7 @@ app.conf.update(task_ignore_result=True, task_acks_late=True, worker_prefetch_mu
 app.conf.task_reject_on_worker_lost = True
 
 
-@app.task(name="invoice", autoretry_for=(sqlite3.Error,), default_retry_delay=1)
+@app.task(name="invoice", autoretry_for=(sqlite3.Error,), default_retry_delay=1, max_retries=None)
 def invoice(order: str) -> None:
     time.sleep(0.1)  # renders a document
     with contextlib.closing(database("orders (id PRIMARY KEY)")) as db, db:
