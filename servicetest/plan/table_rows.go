@@ -153,8 +153,12 @@ func ownSteps(p *history.Profile, hidden []int) (own, shown []int) {
 func workByKind(p *history.Profile, l moment.Line) map[string][]int {
 	positions := map[string][]int{}
 	for i, kind := range units.Kinds(steady(p, l)) {
-		if m := l[i]; isWork(p, m) && !m.Provisional {
-			kind += fmt.Sprint(m.Unchanged || m.Failed)
+		m := l[i]
+		if isScript := m.Redis && m.Opaque; isScript { // a client sends its text once, and then its digest
+			kind = m.Target + moment.General(m.Title)
+		}
+		if isWork(p, m) && !m.Provisional && !m.Failed {
+			kind += fmt.Sprint(m.Unchanged)
 			positions[kind] = append(positions[kind], i)
 		}
 	}

@@ -72,6 +72,7 @@ type running struct {
 	began     time.Time
 	ahead     time.Duration // of the clock, at that time
 
+	measures     bool   // the line of the first message must be as its faults find it
 	restorePolls func() // see adoptPace
 }
 

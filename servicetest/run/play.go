@@ -298,7 +298,7 @@ func (r *running) start(ctx context.Context) error {
 
 func (r *running) aimsAtFirstMessage() bool {
 	f := r.recording.Script.Episodes[0].Fault
-	return r.Scenario.Supply() == 1 || f != nil && f.First
+	return r.measures || r.Scenario.Supply() == 1 || f != nil && f.First
 }
 
 // UnsteadyError is the obstacle of a program that has stalled although no fault had struck.

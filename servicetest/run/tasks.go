@@ -89,6 +89,7 @@ func Measure(ctx context.Context, w World, k Knowledge, pace wait.Pace) (learned
 	s := Sending()
 	s.Pace = pace
 	r, err = perform(ctx, w, k, s, &learned, func(r *running, ctx context.Context) error {
+		r.measures = true
 		if err := r.warmUp(ctx); err != nil {
 			return err
 		}
