@@ -24,10 +24,12 @@ jobs:
           - masks
           - batches
           - chains
+          - closed
           - findings
           - arrival
           - blind
           - speed
+          - steps
           - stock
           - topics
           - lasting

@@ -2,6 +2,7 @@ package testcmd
 
 import (
 	"encoding/json"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
+	"github.com/mqlab/mqlab/compose"
 )
 
 // hazardValues are the settings that the flags of the deployment result in.
@@ -140,7 +142,8 @@ func run(t *testing.T, command, flags string) error {
 func execute(t *testing.T, args ...string) error {
 	t.Helper()
 	root := &cobra.Command{SilenceErrors: true, SilenceUsage: true}
-	root.AddCommand((&Tester{Console: console.New(io.Discard, io.Discard)}).Commands()...)
+	noBroker := func() (*compose.Opener, error) { return nil, errors.New("this test has no broker") } // init does without its dry run
+	root.AddCommand((&Tester{Console: console.New(io.Discard, io.Discard), Opener: noBroker}).Commands()...)
 	root.SetArgs(args)
 	return root.ExecuteContext(t.Context())
 }
