@@ -29,6 +29,7 @@ func TestEachTopicHasItsEntryInTheManual(t *testing.T) {
 	for _, h := range fault.Hazards() {
 		topics = with(topics, conditionTopic(&evidence.Finding{Hazard: string(h)}))
 	}
+	topics = with(topics, conditionTopic(&evidence.Finding{Hazard: string(fault.Crash), How: string(fault.LateRestart.ID)}))
 	entries := capturesIn(t, "../../docs/why-not-safe.md", `(?m)^### (.+)`)
 	slices.Sort(topics)
 	if slices.Sort(entries); !slices.Equal(topics, entries) {
