@@ -9,7 +9,7 @@ import (
 func needPython(t *testing.T) {
 	t.Helper()
 	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip(err)
+		t.Skipf("install python3 to test the generator: %v", err)
 	}
 	t.Parallel()
 }
