@@ -149,7 +149,7 @@ func (t *Test) tryFaults(ctx context.Context) error {
 	}
 	known := t.known
 	slowTimers := onceValues(func() (run.SlowTimers, error) { return t.findSlowTimers(ctx, known) })
-	beside.Go(func() { _, _ = slowTimers() }) // see below
+	beside.Go(func() { _, _ = slowTimers() }) // the call below gets the error
 	err := t.keep(t.measure(ctx))
 	if err != nil || t.latest.End() == nil {
 		return err

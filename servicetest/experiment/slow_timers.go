@@ -15,7 +15,7 @@ import (
 // errSlowTimer ends a test before its first fault, so that it can begin again with a longer horizon.
 var errSlowTimer = errors.New("a timer writes after the horizon")
 
-// findSlowTimers is done in any other test by a horizon of a day, or cannot be done because no time skips.
+// findSlowTimers leaves out a job worker, whose horizon is a day already, and a program whose clock cannot skip.
 func (t *Test) findSlowTimers(ctx context.Context, k run.Knowledge) (found run.SlowTimers, err error) {
 	if k.Profile.Source.Jobs || !k.Waits.AllowsLongSkips() {
 		return found, nil

@@ -46,7 +46,8 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 	if j.hasLostWithoutFault() {
 		return evidence.Lost, nil
 	}
-	if j.baseline = j.raced(runs); j.hasLostWithoutFault() {
+	j.baseline = j.raced(runs)
+	if j.hasLostWithoutFault() {
 		state.Gaps = nil
 		return evidence.Lost, nil
 	}
@@ -54,7 +55,8 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 	if err := requireWork(j.history); err != nil { // no fault may run without work to compare
 		return "", err
 	}
-	if j.baseline = j.neverAcknowledged(runs); j.baseline.Messages != nil {
+	j.baseline = j.neverAcknowledged(runs)
+	if j.baseline.Messages != nil {
 		return j.outcomeOfBaseline(), nil
 	}
 	open := openTransactions(batch, runs.watched, runs.varied)

@@ -211,7 +211,8 @@ func (r *running) conclude(ctx context.Context, restart bool) (err error) {
 		return err
 	}
 	look, err := r.look(ctx)
-	if look.Gaps = append(look.Gaps, r.unseenServers()...); unseen == nil {
+	look.Gaps = append(look.Gaps, r.unseenServers()...)
+	if unseen == nil { // otherwise times are compared with the whole run
 		look.NoteRest(&atRest.Changes)
 	}
 	r.recording.Looks = append(r.recording.Looks, look)

@@ -20,7 +20,8 @@ func (r Recorder) noteOwnJob(m moment.Moment, a requests.Answer) {
 		return
 	}
 	q := &r.OwnQueue
-	if q.Fetches++; q.Server == "" {
+	q.Fetches++
+	if q.Server == "" {
 		q.Server, q.Request, q.Waited = m.Target, r.By.decoder.Words(m), a.Early
 	}
 }
