@@ -390,3 +390,21 @@ func TestALaterMessageCannotStandForTheFirst(t *testing.T) {
 		})
 	}
 }
+
+// The fault for the first message runs only after the one for a later message, and then passes those that still wait.
+func TestFailFastEndsAtAFaultThatHasPassedOthers(t *testing.T) {
+	setsFlag := func(p *runtest.Process, id string) {
+		if !p.Has("done", id) {
+			p.Store("done", id)
+			p.Replace("plan", "paid")
+		}
+		p.Ack()
+	}
+	withProgram(t, setsFlag, func(t *testing.T, f *fakeTest) {
+		f.Setup.Choice.FailFast, f.Setup.Choice.Parallel = true, 1
+		f.Budget = NewBudget(timing.System{}, time.Hour, 0) // ends the timers, so that a deadlock shows
+		if got := failures(f.history(t)); got["first message, before write plan: paid"] == "" {
+			t.Errorf("the failures are %v", got)
+		}
+	})
+}

@@ -37,7 +37,7 @@ type entry struct {
 	fault    plan.Fault
 	known    run.Knowledge
 	early    bool      // comes before its turn, so no other fault may pass it
-	previous *entry    // was queued before this one
+	previous *entry    // begins before this one
 	follows  *entry    // shows whether this fault is needed
 	pace     wait.Pace // is chosen when the fault begins
 

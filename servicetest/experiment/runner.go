@@ -86,6 +86,7 @@ func (r *runner) enqueue(ctx context.Context, e *entry) {
 		r.running.Go(func() { r.work(ctx) })
 		return
 	}
+	e.previous = e.follows // it passes the waiting faults, which cannot begin while it is a suspect
 	r.running.Go(func() {
 		if !isNeeded(e) {
 			e.finish(nil)
