@@ -15,10 +15,18 @@ import (
 // SendJobLosingAnswer is SendLosingConfirm for a queue without a proxy. The confirm is the answer to the
 // first request with the job's number.
 func (c *Command) SendJobLosingAnswer(ctx context.Context, f scenario.Fixture, output io.Writer) (lost bool, err error) {
-	var once atomic.Bool
-	err = c.sendTampered(ctx, f, launch.Options{Output: output}, func(request []byte) bool {
+	var once, sent atomic.Bool
+	traced := func(m moment.Moment, request []byte) {
+		if m.Verb == moment.Send && bytes.Contains(request, []byte(f.Number)) {
+			sent.Store(true)
+		}
+	}
+	err = c.sendTampered(ctx, f, launch.Options{Output: output, Change: traced}, func(request []byte) bool {
 		return bytes.Contains(request, []byte(f.Number)) && !once.Swap(true)
 	})
+	if err == nil && sent.Load() && !once.Load() {
+		err = ErrEncrypted
+	}
 	return once.Load(), err
 }
 
@@ -38,7 +46,7 @@ func (c *Command) SendJobTruncated(ctx context.Context, f scenario.Fixture, queu
 	switch {
 	case err != nil && w.refused.Load():
 		err = fmt.Errorf("%w: %w", ErrRefused, err)
-	case err == nil && w.sent.Load() && !once.Load(): // the tracer reads TLS, and the relay does not
+	case err == nil && w.sent.Load() && !once.Load():
 		err = ErrEncrypted
 	}
 	return once.Load(), err

@@ -12,7 +12,8 @@ import (
 // ErrRefused means that the server of a job queue has answered a truncated job with an error.
 var ErrRefused = errors.New("the server has refused the job")
 
-// ErrEncrypted means that a job has reached its queue unchanged, because it was sent under TLS.
+// ErrEncrypted means that a job has reached its queue unchanged, because it was sent under TLS. The tracer reads that,
+// and the relay does not.
 var ErrEncrypted = errors.New("it uses TLS; turn that off for the test, as in --env PGSSLMODE=disable")
 
 // refusalWatch follows the requests of a command to the server of its queue. The command may also fail because of a check
@@ -41,7 +42,8 @@ func (w *refusalWatch) request(m moment.Moment, data []byte) {
 	}
 }
 
-var httpError = lazy.Regexp(`^HTTP/1\.\d [45]`)
+// badContent matches the statuses of HTTP that object to a request's content. Any other error may pass.
+var badContent = lazy.Regexp(`^HTTP/1\.\d (400|415|422)`)
 
 func (w *refusalWatch) answer(m moment.Moment, data []byte) {
 	if m.Target != w.queue {
@@ -49,7 +51,7 @@ func (w *refusalWatch) answer(m moment.Moment, data []byte) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if failed := w.namer.Answer(m, data).Failed || httpError().Match(data); failed && m.Connection == w.connection {
+	if failed := w.namer.Answer(m, data).Failed || badContent().Match(data); failed && m.Connection == w.connection {
 		w.refused.Store(true)
 	}
 }

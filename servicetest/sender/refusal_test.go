@@ -14,6 +14,8 @@ func TestOnlyAnErrorOfTheQueueIsARefusal(t *testing.T) {
 	}{
 		{"queue", "-ERR no JSON\r\n", true},
 		{"queue", ":1\r\n", false},
+		{"queue", "HTTP/1.1 400 Bad Request\r\n\r\n", true},
+		{"queue", "HTTP/1.1 503 Service Unavailable\r\n\r\n", false},
 		{"another", "-ERR no JSON\r\n", false},
 	} {
 		w, m := &refusalWatch{queue: "queue", number: "77"}, moment.Moment{Verb: moment.Send, Target: c.server, Connection: "1"}

@@ -96,6 +96,8 @@ func (s *sender) execute(ctx context.Context, p Parcel, output io.Writer) (struc
 // outcome returns the error of Source.Send for the result of the user's command.
 func outcome(p Parcel, struck bool, err error) error {
 	switch {
+	case errors.Is(err, command.ErrEncrypted) && p.LoseConfirm:
+		return fmt.Errorf("%w, because %w", ErrConfirmed, command.ErrEncrypted)
 	case errors.Is(err, command.ErrEncrypted):
 		return fmt.Errorf("%w, because %w", ErrWhole, command.ErrEncrypted)
 	case err != nil && !struck:

@@ -60,6 +60,8 @@ var (
 	ErrGone = errors.New("the queue or topic is gone")
 	// ErrNoConfirm means that the message was sent, and that there was no confirm to lose.
 	ErrNoConfirm = errors.New(history.NoConfirm)
+	// ErrConfirmed means that the job was sent, and that its confirm has come although it should have been lost.
+	ErrConfirmed = errors.New("mqlab cannot take the confirm away from the command")
 	// ErrWhole means that the job was sent, and that it had no JSON to truncate.
 	ErrWhole = errors.New("the command sends no JSON that mqlab could truncate")
 	// ErrRefused means that the queue's server has refused the truncated job.

@@ -132,7 +132,7 @@ func (f *Feeder) SendLosingConfirm(ctx context.Context, t *ledger.Trial) error {
 	p := parcelOf(m)
 	p.LoseConfirm = true
 	switch err = f.dispatch(ctx, m, p); {
-	case errors.Is(err, sources.ErrNoConfirm):
+	case errors.Is(err, sources.ErrNoConfirm), errors.Is(err, sources.ErrConfirmed):
 		f.Ledger.With(func(*ledger.Records) { t.Missed = err.Error() })
 	case errors.Is(err, sources.ErrGaveUp):
 		f.Ledger.With(func(*ledger.Records) { m.Optional = true })
