@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -10,6 +11,13 @@ import (
 
 // ExpiryColumn holds the time at which a key expires.
 const ExpiryColumn = "expiry"
+
+const unknownExpiry = "set"
+
+// HasUnknownExpiry reports whether a key expires at a time that its server has not told.
+func HasUnknownExpiry(t Table) bool {
+	return slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Expires && r.Values[ExpiryColumn] == unknownExpiry })
+}
 
 // addExpiries makes the expiry of each key a part of its content.
 func (s *redisReader) addExpiries(ctx context.Context) error {
@@ -41,7 +49,7 @@ func (k *redisKey) addExpiry(until time.Time) {
 	if own, taken := values[ExpiryColumn]; taken {
 		values["value."+ExpiryColumn] = own
 	}
-	values[ExpiryColumn] = "set"
+	values[ExpiryColumn] = unknownExpiry
 	if !until.IsZero() {
 		values[ExpiryColumn] = until.Format("2006-01-02T15:04:05.000Z")
 	}

@@ -3,8 +3,8 @@
 //
 // # Blind spots
 //
-//   - A database that only Redis's MOVE, a script's SELECT, or MongoDB's bulkWrite or $merge reaches is not read.
-//   - With Redis 6, a key shows only whether it expires, and not when.
+//   - A database that only Redis's MOVE, a script's SELECT, or MongoDB's bulkWrite or $merge reaches is not read. Such a
+//     step rules out SAFE, unless it also changes something that is read.
 //   - A key in the namespace of a job queue passes for the queue's if a timer of the idle worker writes it, or if the handler
 //     writes it in one transaction, script or pipeline with a key of the queue.
 package store

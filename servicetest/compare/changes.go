@@ -7,15 +7,14 @@
 //     fault and its recovery have taken, or by less than the horizon if a timer has written the row.
 //   - A repeated event may differ in an ID that is stored nowhere, and in the numbers of a binary body that also holds a
 //     time.
-//   - A number in an event's header is not compared, and neither is a key or a header with a generated ID or a time. If two
-//     events differ only there, the loss of one is missed. The same holds for a destination to which the first three
-//     messages send nothing.
+//   - An event's key or header with a generated ID or a time is not compared. If two events differ only there, the loss of
+//     one is missed. The same holds for a destination to which the first three messages send nothing.
 //   - A placeholder that only a recovery writes passes for a generated ID of the same form, unless two faults leave it.
 //   - A row that only a failure writes passes for a count of attempts if its only value is a small number that is not in the
 //     message.
 //   - A file that only a recovery writes passes for a temporary file if the program has files with random names beside it.
-//   - The positive control takes a transaction, a script or a pipeline as a whole, and covers the first 32 steps of a
-//     message. It leaves out requests under TLS, foreign tables and the extended attributes of files.
+//   - The positive control takes a transaction, a script or a pipeline as a whole. After 32 steps of a message, it
+//     covers only the first step of each kind. It leaves out foreign tables and the extended attributes of files.
 //   - Only the sequences of PostgreSQL and MySQL, and the string counters of Redis, are moved between the references. A gap
 //     in another counter is a difference.
 //   - Work that the program removes again before it has settled is not compared.

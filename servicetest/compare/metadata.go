@@ -105,9 +105,11 @@ func (c *comparison) compareMetadata(p TableID) {
 			continue
 		}
 		// A header may describe the attempt instead of the work, and so may a number in a key.
+		otherWords := Harmful
 		if g.kind != "" {
-			c.compareAttribute(g, c.got.wordsOf, Doubtful)
-		} else if c.compareAttribute(g, c.got.wordsOf, Harmful) {
+			otherWords = Doubtful
+		}
+		if c.compareAttribute(g, c.got.wordsOf, otherWords) {
 			c.compareAttribute(g, literally, Doubtful)
 		}
 	}

@@ -142,6 +142,9 @@ func (r *running) addChange(f *Look, c store.Change, queue store.Queue) {
 		f.Gaps = append(f.Gaps, history.Gap{Place: place.Name, Why: "mqlab does not know its binary format", Probed: r.hasProbeFor(t.Name)})
 	default:
 		f.Tables.Add(place, table)
+		if expiry := place.Name + "." + store.ExpiryColumn; store.HasUnknownExpiry(t) && !r.Test.Exempts(expiry) {
+			f.Gaps = append(f.Gaps, history.Gap{Place: expiry, Why: "Redis tells when a key expires only since version 7"})
+		}
 	}
 }
 
@@ -197,13 +200,15 @@ func (r *running) addCalls(o *compare.Changes, calls store.Table) {
 	}
 }
 
-// unseenServers returns a gap for each server on a message's path whose data mqlab cannot list.
+// unseenServers returns a gap for each server on a message's path whose data mqlab cannot list, or whose requests it cannot read.
 func (r *running) unseenServers() (gaps []history.Gap) {
 	for _, m := range r.Profile.One {
 		switch {
 		case m.Verb != moment.Send, !m.Changes(), m.Datagram, m.Background, r.Profile.Bookkeeping(m):
-		case r.world.Lists(m.Target), r.ignores(m.Target, m.Target):
+		case r.ignores(m.Target, m.Target), r.world.Lists(m.Target) && m.Encrypted == 0:
 		case slices.ContainsFunc(gaps, func(known history.Gap) bool { return known.Place == m.Target }):
+		case r.world.Lists(m.Target):
+			gaps = append(gaps, history.Gap{Place: m.Target, Why: "TLS hides which steps change it, so turn TLS off for the test"})
 		default:
 			why := "mqlab can list only the data of its own databases, such as that of --server redis"
 			if host, _, _ := strings.Cut(m.Target, ":"); slices.Contains(r.Test.Neighbours, host) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/observe/units"
@@ -116,7 +117,8 @@ func mayHaveChanged(m moment.Moment) bool {
 	return toStore && m.Changes() && !m.Unchanged && !m.Failed
 }
 
-// mayChangeMoreThanRows is true of a command of Redis, the call of a function, or a statement such as REFRESH.
+// mayChangeMoreThanRows is true of a command of Redis, the call of a function, a statement such as REFRESH, and a command of
+// MongoDB that can write to another database.
 func mayChangeMoreThanRows(m moment.Moment) bool {
 	switch {
 	case !mayHaveChanged(m), m.Commits():
@@ -124,6 +126,9 @@ func mayChangeMoreThanRows(m moment.Moment) bool {
 	case m.SQL:
 		verb, _ := units.Table(m)
 		return verb == "" || verb == "SELECT" || m.Opaque
+	case m.MongoDB:
+		command, _, _ := strings.Cut(m.Operation, " ")
+		return command == "aggregate" || command == "bulkWrite"
 	}
 	return m.Redis
 }

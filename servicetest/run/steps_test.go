@@ -2,9 +2,11 @@ package run
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/mqlab/mqlab/observe/moment"
+	"github.com/mqlab/mqlab/servicetest/timing"
 )
 
 func TestStepsOf(t *testing.T) {
@@ -28,5 +30,19 @@ func TestStepsOf(t *testing.T) {
 	}
 	if want := "UPDATE orders SET state 1 0 true 0 1\nREFRESH MATERIALIZED VIEW 2 1 false 2 3\n"; got != want {
 		t.Errorf("got:\n%swant:\n%s", got, want)
+	}
+}
+
+func TestALongPathHasLooksAroundEachKindOfChange(t *testing.T) {
+	t.Parallel()
+	w := newWatch()
+	w.follow(true)
+	w.looks = make([]lookOnTheWay, timing.MostPoints)
+	var got []bool
+	for _, table := range []string{"lines", "lines", "lines", "totals", "lines", "lines"} {
+		got = append(got, w.deservesLook(moment.Moment{Verb: moment.Send, Target: "db", SQL: true, Operation: "INSERT INTO " + table}))
+	}
+	if want := []bool{true, true, false, true, true, false}; !slices.Equal(got, want) {
+		t.Errorf("the looks are %v", got)
 	}
 }

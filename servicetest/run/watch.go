@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mqlab/mqlab/observe/moment"
+	"github.com/mqlab/mqlab/observe/units"
 	"github.com/mqlab/mqlab/sandbox/store"
 	"github.com/mqlab/mqlab/servicetest/timing"
 )
@@ -25,6 +26,8 @@ type watch struct {
 	settling  bool
 	following bool
 	looks     []lookOnTheWay
+	kinds     map[string]bool // of the changes since follow
+	afterNew  bool            // the latest change was the first of its kind
 
 	looking sync.Mutex // held during a look
 }
@@ -58,7 +61,7 @@ func (w *watch) settle() (done func()) {
 
 // follow turns the looks before each change on or off, and returns those so far.
 func (w *watch) follow(on bool) (looks []lookOnTheWay) {
-	w.with(func() { looks, w.looks, w.following = w.looks, nil, on })
+	w.with(func() { looks, w.looks, w.following, w.kinds = w.looks, nil, on, map[string]bool{} })
 	return looks
 }
 
@@ -74,7 +77,7 @@ func (r *running) watchChange(ctx context.Context, m moment.Moment) {
 		w.addFile(m)
 		if w.files != nil {
 			w.add(m, change{r.Clock.Now(), r.skipped()})
-			look = w.following && m.TakesEffect() && len(w.looks) < timing.MostPoints
+			look = w.following && m.TakesEffect() && w.deservesLook(m)
 		}
 	})
 	if !look {
@@ -86,6 +89,14 @@ func (r *running) watchChange(ctx context.Context, m moment.Moment) {
 	if found, err := r.lookOnTheWay(ctx); err == nil {
 		w.with(func() { w.looks = append(w.looks, found) })
 	}
+}
+
+// deservesLook reports whether the stores are read before a change. In a long path, the first change of each kind stands for
+// its repetitions, and needs a look on either side.
+func (w *watch) deservesLook(m moment.Moment) bool {
+	kind, afterNew := units.Kind(m)+moment.General(m.Within), w.afterNew
+	w.afterNew, w.kinds[kind] = !w.kinds[kind], true
+	return len(w.looks) < timing.MostPoints || w.afterNew || afterNew
 }
 
 // holdForLook keeps time from skipping while a change waits for a look. It limits that look, because the program may have
