@@ -97,6 +97,9 @@ func (l *Launcher) serveMocks(ctx context.Context, t *tracer.Options, i *instanc
 	}
 	for _, m := range mocks {
 		s := &mock.Server{Service: m.Service, Answer: m.answer, Mappings: m.mappings, Missed: l.Missed, Book: book, Keys: l.Keys, Certifier: m}
+		if l.Clock != nil {
+			s.Skipped = l.Clock.TimersAhead
+		}
 		s.Before = func(at moment.Moment, data []byte) mock.Fault {
 			return i.exchange(func(thread int) {
 				if at.Thread = thread; o.Change != nil && l.Drained(ctx) == nil {

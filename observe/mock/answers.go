@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/internal/textfile"
@@ -133,6 +134,7 @@ func (m *Mappings) add(f textfile.File, bodies string) error {
 type Miss struct {
 	Service, Method, Path string
 	File                  string // has the other mappings. If it is empty, the request got {} instead of a 404
+	Unsupported           string // says why mqlab cannot serve the mapping that the file has for it
 }
 
 var idInPath = lazy.Regexp(`^\d+$|\d.*\d.*\d`)
@@ -149,26 +151,29 @@ func (m Miss) Mapping() string {
 	return fmt.Sprintf(`{"request": {"method": %q, %q: %s}, "response": {"status": 200, "jsonBody": {}}}`, m.Method, key, path)
 }
 
-// answer returns the response to a request without a fault.
-func (s *Server) answer(req *http.Request) *http.Response {
+// answer returns the response to a request without a fault, and the time that it takes.
+func (s *Server) answer(req *http.Request) (*http.Response, time.Duration) {
+	miss := Miss{Service: s.String(), Method: req.Method, Path: req.URL.EscapedPath(), File: s.File}
 	if s.Mappings == nil {
 		if s.File == "" {
-			s.miss(req)
+			s.miss(miss)
 		}
-		return answerOf(req, http.StatusOK, s.Answer)
+		return answerOf(req, http.StatusOK, s.Answer), 0
 	}
-	for _, m := range s.Mappings.all {
-		if m.matches(req) {
-			return m.response(req)
+	if i := slices.IndexFunc(s.Mappings.all, func(m mapping) bool { return m.matches(req) }); i >= 0 {
+		m := &s.Mappings.all[i]
+		if m.unsupported == nil {
+			return m.response(req), m.delay
 		}
+		miss.Unsupported = m.unsupported.Error()
 	}
-	s.miss(req)
-	return answerOf(req, http.StatusNotFound, []byte(`{"error": "mqlab has no mapping for this request"}`))
+	s.miss(miss)
+	return answerOf(req, http.StatusNotFound, []byte(`{"error": "mqlab has no mapping for this request"}`)), 0
 }
 
-func (s *Server) miss(req *http.Request) {
+func (s *Server) miss(m Miss) {
 	if s.Missed != nil {
-		s.Missed(Miss{Service: s.String(), Method: req.Method, Path: req.URL.EscapedPath(), File: s.File})
+		s.Missed(m)
 	}
 }
 

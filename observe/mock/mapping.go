@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/mqlab/mqlab/internal/lazy"
@@ -25,7 +26,15 @@ type mapping struct {
 	status int
 	header http.Header
 	body   []byte
+	delay  time.Duration
+
+	// unsupported is the first key that mqlab does not know. To ignore it would change the answers, so a request that may
+	// match the mapping gets none.
+	unsupported error
 }
+
+// longestDelay keeps a test's waits bounded.
+const longestDelay = 10 * time.Minute
 
 const anyMethod = "ANY"
 
@@ -45,7 +54,6 @@ func (m *mapping) response(req *http.Request) *http.Response {
 	return a
 }
 
-// parseMapping refuses each key that it does not know, because to ignore it would change the answers.
 func parseMapping(v textfile.Value, bodies string) (mapping, error) {
 	const defaultPriority = 5
 	m := mapping{priority: defaultPriority, method: anyMethod, status: http.StatusOK, header: http.Header{}}
@@ -63,7 +71,8 @@ func parseMapping(v textfile.Value, bodies string) (mapping, error) {
 		case "id", "uuid", "name", "persistent", "metadata", "insertionIndex", "$schema":
 			return nil
 		}
-		return unsupported(member, "request, response and priority")
+		m.lacks(member, "request, response and priority")
+		return nil
 	})
 	return m, err
 }
@@ -85,8 +94,9 @@ func eachMember(object textfile.Value, read func(textfile.Value) error) error {
 	return nil
 }
 
-func unsupported(v textfile.Value, supported string) error {
-	return v.Errorf("mqlab does not support %.80q; here it reads %s", v.Key, supported)
+// lacks notes a key that mqlab does not know. That is no error yet.
+func (m *mapping) lacks(v textfile.Value, supported string) {
+	m.unsupported = cmp.Or(m.unsupported, v.Errorf("mqlab does not support %.80q; here it reads %s", v.Key, supported))
 }
 
 func (m *mapping) readRequest(v textfile.Value) error {
@@ -101,7 +111,8 @@ func (m *mapping) readRequest(v textfile.Value) error {
 	case "url", "urlPath", "urlPattern", "urlPathPattern", "urlPathTemplate":
 		return m.readURL(v)
 	}
-	return unsupported(v, "method, url, urlPath, urlPattern, urlPathPattern and urlPathTemplate")
+	m.lacks(v, "method, url, urlPath, urlPattern, urlPathPattern and urlPathTemplate")
+	return nil
 }
 
 var quotedVariable = lazy.Regexp(`\\\{[^/]+?\\\}`)
@@ -145,8 +156,16 @@ func (m *mapping) readResponse(v textfile.Value, bodies string) error {
 			return v.Errorf("a response may have only one key for its body")
 		}
 		return m.readBody(v, bodies)
+	case "fixedDelayMilliseconds":
+		var milliseconds int64
+		if err := v.Into(&milliseconds, ""); err != nil || milliseconds < 0 || milliseconds > longestDelay.Milliseconds() {
+			return v.Errorf("%q must be a whole number between 0 and %d", v.Key, longestDelay.Milliseconds())
+		}
+		m.delay = time.Duration(milliseconds) * time.Millisecond
+		return nil
 	}
-	return unsupported(v, "status, headers, body, jsonBody, base64Body and bodyFileName")
+	m.lacks(v, "status, headers, body, jsonBody, base64Body, bodyFileName and fixedDelayMilliseconds")
+	return nil
 }
 
 func (m *mapping) readHeader(v textfile.Value) error {

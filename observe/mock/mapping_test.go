@@ -1,6 +1,7 @@
 package mock
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -9,8 +10,11 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"testing/synctest"
+	"time"
 
 	"github.com/mqlab/mqlab/internal/textfile"
+	"github.com/mqlab/mqlab/observe/moment"
 )
 
 const stubs = `{"mappings": [
@@ -38,7 +42,7 @@ func TestMappings(t *testing.T) {
 			t.Fatal(err)
 		}
 		check := func(method, url, want string) {
-			a := s.answer(httptest.NewRequestWithContext(t.Context(), method, url, nil))
+			a, _ := s.answer(httptest.NewRequestWithContext(t.Context(), method, url, nil))
 			defer a.Body.Close() //nolint:errcheck // in memory
 			body, _ := io.ReadAll(a.Body)
 			if got := fmt.Sprintf("%d %s %s", a.StatusCode, a.Header["X-Why"], body); !strings.HasPrefix(got, want) {
@@ -60,8 +64,7 @@ func TestMappings(t *testing.T) {
 
 func TestWrongMappings(t *testing.T) {
 	for _, c := range [][3]string{
-		{`"priority"`, `"scenarioName"`, `a.json:4:58: mqlab does not support "scenarioName"`},
-		{`"url"`, `"bodyPatterns"`, `does not support "bodyPatterns"`},
+		{`"status": 403`, `"fixedDelayMilliseconds": -1`, "between 0 and 600000"},
 		{"403", "403,", "a.json:3:85: invalid JSON"},
 		{"403", "[403,\n]", "a.json:4:1: invalid JSON: invalid character ']'"},
 		{`"url"`, "\n<<<<<<< HEAD\n", "invalid JSON: invalid character '<'"},
@@ -75,6 +78,44 @@ func TestWrongMappings(t *testing.T) {
 			t.Errorf("%s: got %v, want %s", c[1], err, c[2])
 		}
 	}
+}
+
+func serverWith(t *testing.T, mappings string) (s *Server, missed *[]Miss) {
+	t.Helper()
+	missed = new([]Miss)
+	s = &Server{Book: &Book{}, Mappings: new(Mappings), Missed: func(m Miss) { *missed = append(*missed, m) }}
+	s.Before = func(moment.Moment, []byte) Fault { return None }
+	if err := s.Mappings.add(textfile.Of("f", []byte(mappings)), ""); err != nil {
+		t.Fatal(err)
+	}
+	return s, missed
+}
+
+func TestAnUnsupportedMappingMattersOnlyIfItIsCalled(t *testing.T) {
+	t.Parallel()
+	s, missed := serverWith(t, `[{"request": {"url": "/a"}, "response": {}}, {"request": {"url": "/b"}, "scenarioName": "x", "response": {}}]`)
+	for _, c := range [][2]string{{"/a", "HTTP/1.1 200"}, {"/b", "HTTP/1.1 404"}} {
+		var out bytes.Buffer
+		if s.exchange(t.Context(), httptest.NewRequestWithContext(t.Context(), "GET", c[0], nil), &out); !strings.HasPrefix(out.String(), c[1]) {
+			t.Errorf("%s gets %q", c[0], out.String())
+		}
+	}
+	if len(*missed) != 1 || !strings.Contains((*missed)[0].Unsupported, `does not support "scenarioName"`) {
+		t.Errorf("missed: %+v", *missed)
+	}
+}
+
+func TestADelayPassesInSkippedTime(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := serverWith(t, `{"request": {"url": "/a"}, "response": {"fixedDelayMilliseconds": 60000}}`)
+		began := time.Now()
+		s.Skipped = func() time.Duration { return 9 * time.Since(began) }
+		s.exchange(t.Context(), httptest.NewRequestWithContext(t.Context(), "GET", "/a", nil), new(bytes.Buffer))
+		if took := time.Since(began); took != 6*time.Second {
+			t.Errorf("the answer has taken %s of real time", took)
+		}
+	})
 }
 
 func TestAHugeFileIsRefused(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/mqlab/mqlab/internal/freeport"
 	"github.com/mqlab/mqlab/observe/moment"
@@ -47,6 +48,7 @@ type Server struct {
 	Missed    func(Miss) // may be nil
 	Book      *Book
 	Keys      moment.Keys
+	Skipped   func() time.Duration // how far the program's timers are ahead; may be nil
 	Certifier wire.Certifier
 	// Before is called before a request is carried out. data is the request in plain HTTP or SMTP.
 	Before func(m moment.Moment, data []byte) Fault
@@ -113,14 +115,14 @@ func (s *Server) serve(ctx context.Context, conn net.Conn) {
 	}
 	for in := bufio.NewReader(plain); ; {
 		req, err := http.ReadRequest(in)
-		if err != nil || !s.exchange(req, plain) {
+		if err != nil || !s.exchange(ctx, req, plain) {
 			return
 		}
 	}
 }
 
 // exchange handles a request, and reports whether the connection stays open.
-func (s *Server) exchange(req *http.Request, out io.ReadWriter) bool {
+func (s *Server) exchange(ctx context.Context, req *http.Request, out io.ReadWriter) bool {
 	if req.Header.Get("Expect") != "" {
 		_, _ = io.WriteString(out, "HTTP/1.1 100 Continue\r\n\r\n") // a failure ends the body too
 	}
@@ -133,7 +135,7 @@ func (s *Server) exchange(req *http.Request, out io.ReadWriter) bool {
 	reads := req.Method == http.MethodGet || req.Method == http.MethodHead || req.Method == http.MethodOptions
 	at := moment.Moment{Verb: moment.Send, Target: Prefix + s.String(), Text: line}
 	fault := s.Before(at, data)
-	answer := s.answer(req)
+	answer, delay := s.answer(req)
 	if fault == Ignored {
 		s.ignore(out)
 		return false
@@ -154,7 +156,22 @@ func (s *Server) exchange(req *http.Request, out io.ReadWriter) bool {
 	if fault == Reset || fault == LoseAnswer {
 		return false
 	}
+	s.pause(ctx, delay)
 	return answer.Write(out) == nil && !req.Close
+}
+
+// pause returns when some time has passed for the program, whether it is real or skipped.
+func (s *Server) pause(ctx context.Context, d time.Duration) {
+	const step = 5 * time.Millisecond
+	now := func() time.Time {
+		if s.Skipped == nil {
+			return time.Now()
+		}
+		return time.Now().Add(s.Skipped())
+	}
+	for end := now().Add(d); ctx.Err() == nil && now().Before(end); {
+		time.Sleep(step)
+	}
 }
 
 func (s *Server) answered(request moment.Moment) {

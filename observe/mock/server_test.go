@@ -32,7 +32,7 @@ func TestRepeatedKeyNeedsTheSameParameters(t *testing.T) {
 				req := httptest.NewRequest(http.MethodPost, "/charges", strings.NewReader(b.text))
 				req.Header = http.Header{"Idempotency-Key": {"k"}, "Content-Type": {b.kind}}
 				out.Reset()
-				s.exchange(req, &out)
+				s.exchange(t.Context(), req, &out)
 			}
 			answer, err := http.ReadResponse(bufio.NewReader(&out), nil)
 			if rows := s.Book.Rows(""); err != nil || answer.StatusCode != c.status || len(rows) != 1 {
@@ -52,7 +52,7 @@ func TestAnAnswerIsReportedOnceItIsWritten(t *testing.T) {
 				t.Errorf("fault %d: %q is reported after %d bytes of its answer", fault, m.Text, out.Len())
 			}
 		}
-		if s.exchange(httptest.NewRequest(http.MethodPost, "/mails", nil), &out); reports != want {
+		if s.exchange(t.Context(), httptest.NewRequest(http.MethodPost, "/mails", nil), &out); reports != want {
 			t.Errorf("fault %d: %d reports, want %d", fault, reports, want)
 		}
 	}

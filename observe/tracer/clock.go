@@ -45,6 +45,9 @@ type passenger interface {
 // Ahead returns how far the wall clock is ahead.
 func (c *Clock) Ahead() time.Duration { return c.lead().wall.Truncate(time.Second) }
 
+// TimersAhead returns how far the monotonic clock is ahead.
+func (c *Clock) TimersAhead() time.Duration { return c.lead().monotonic }
+
 func (c *Clock) lead() lead {
 	c.mu.Lock()
 	defer c.mu.Unlock()

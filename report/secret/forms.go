@@ -33,7 +33,7 @@ type forms struct {
 	username   *regexp.Regexp // the first group is the name of a user or a database
 	address    *regexp.Regexp // a variable or a flag with a URL; the groups are its name and the path
 	words      *regexp.Regexp // a part of a path that a person has chosen
-	standIn    *regexp.Regexp // a reference to a variable, or a statement's parameter
+	standIn    *regexp.Regexp // a reference to a variable, a statement's parameter, or the word in mqlab's own advice
 }
 
 func newForms() forms {
@@ -66,7 +66,7 @@ func newForms() forms {
 		username: regexp.MustCompile(`(?:(?:USER|USERNAME|_DB|DATABASE|DB_NAME)=|://)([\w-]+)(?:$|[:@])`),
 		address:  regexp.MustCompile(`([\w.-]+)[=\x00]https?://[^/\s\x00]+/([^\s?#'",\x00]+)`),
 		words:    regexp.MustCompile(`^(([A-Z]?[a-z]{2,15}|v\d+)([A-Z][a-z]{2,15})*([_.:-]|$))+$`),
-		standIn:  regexp.MustCompile(`^(` + Mask + `-\d+$|\$\{(env|broker)\.|(\$[\d#]+|\$\{?[A-Z_]+\}?|\?|%s)\)*$)`),
+		standIn:  regexp.MustCompile(`^(PASSWORD\W?$|` + Mask + `-\d+$|\$\{(env|broker)\.|(\$[\d#]+|\$\{?[A-Z_]+\}?|\?|%s)\)*$)`),
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/internal/textfile"
 	"github.com/mqlab/mqlab/scenario"
@@ -42,9 +43,14 @@ func Read(path string) (File, error) {
 	return parse(text)
 }
 
+// remark matches a line that kcat prints beside the messages. No line of JSON begins like that.
+var remark = lazy.Regexp(`(?m)^%.*`)
+
 func parse(text textfile.File) (f File, err error) {
-	if start := bytes.TrimSpace(text.Data); len(start) == 0 || start[0] == '{' || start[0] == '[' {
-		f, err = parseJSON(text)
+	bare := text
+	bare.Data = remark().ReplaceAll(text.Data, nil)
+	if start := bytes.TrimSpace(bare.Data); len(start) == 0 || start[0] == '{' || start[0] == '[' {
+		f, err = parseJSON(bare)
 	} else {
 		f, err = parseYAML(text)
 	}

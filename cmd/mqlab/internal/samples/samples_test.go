@@ -28,6 +28,8 @@ func TestFormats(t *testing.T) {
 			Properties: []message.Field{{Name: "delivery-mode", Value: "2"}, {Name: "message-id", Value: "7"}},
 			Headers:    []message.Field{{Name: "n", Value: "9007199254740993", Type: "json"}, {Name: "x", Value: "/w==", Type: "base64"}},
 		},
+		"% Auto-selecting Consumer mode\n" + `{"topic":"t","payload":"100%"}` + "\n% Reached end of topic t [0] at offset 1\n": {To: "t", Body: "100%"},
+
 		own: {To: "orders", Body: "x", Headers: []message.Field{{Name: "n", Value: "3", Type: "int8"}}},
 
 		`{"topic":"t","key":null,"payload":null}`: {To: "t", Tombstone: true},

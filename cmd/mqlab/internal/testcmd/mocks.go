@@ -12,6 +12,9 @@ func (a *Tester) adviseOnMocks(misses []mock.Miss, failed bool) {
 	for _, m := range misses {
 		m.File = strings.TrimPrefix(m.File, container.HostFiles)
 		switch {
+		case m.Unsupported != "":
+			a.Note("  %s gave a 404 for %s %s, because of its mapping in %s", m.Service, m.Method, m.Path, strings.TrimPrefix(m.Unsupported, container.HostFiles))
+			continue
 		case m.File != "":
 			a.Note("  %s has no answer for %s %s, and gave a 404; fill in this mapping, and add it to %s:", m.Service, m.Method, m.Path, m.File)
 		case failed:
