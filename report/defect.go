@@ -139,8 +139,18 @@ func (d Defect) isConditional() bool { return !d.Fails() || d.Assumable != nil }
 
 func (d Defect) faults() []Defect { return append([]Defect{d}, d.Others...) }
 
-// apartFrom reports whether a harmless crash lies between two faults, and they blame different steps.
+// isNoCureFor reports whether a fault shows an early ack, and another one a message that the program has given up after an
+// error. A later ack would still follow that error.
+func (d Defect) isNoCureFor(other Defect) bool {
+	return d.Family == "acked-early" && (other.Family == "error-swallowed" || other.Family == "retries-exhausted")
+}
+
+// apartFrom reports whether two faults need different cures, or else whether a harmless crash lies between them, and they blame
+// different steps.
 func (d Defect) apartFrom(other Defect) bool {
+	if d.isNoCureFor(other) || other.isNoCureFor(d) {
+		return true
+	}
 	if d.Stretch == 0 || other.Stretch == 0 || d.Stretch == other.Stretch {
 		return false
 	}
@@ -159,10 +169,16 @@ func (d Defect) sharesGapWith(other Defect) bool {
 // harmsLike reports whether a fault amid several messages has done the same damage as another fault. The harmed message
 // may have been at any step when the fault struck, so the damage is a better guide than the blamed line.
 func (d Defect) harmsLike(earlier Defect) bool {
-	if !d.InBatch || d.Diff == nil || d.Cause != earlier.Cause {
-		return false
-	}
-	return slices.EqualFunc(d.Diff, earlier.Diff, func(a, b Change) bool { return a.Place == b.Place })
+	return d.InBatch && d.Cause == earlier.Cause && d.damagesLike(earlier)
+}
+
+// duplicatesLike reports whether two faults have repeated the work in the same places, whichever line each of them blames.
+func (d Defect) duplicatesLike(earlier Defect) bool {
+	return d.Outcome == evidence.Duplicated && earlier.Outcome == d.Outcome && d.damagesLike(earlier)
+}
+
+func (d Defect) damagesLike(other Defect) bool {
+	return d.Diff != nil && slices.EqualFunc(d.Diff, other.Diff, func(a, b Change) bool { return a.Place == b.Place })
 }
 
 func (d Defect) sameAs(earlier Defect) bool {
@@ -171,7 +187,7 @@ func (d Defect) sameAs(earlier Defect) bool {
 	switch {
 	case sameRemedy && d.isConditional() && earlier.isConditional():
 		return true
-	case d.sharesGapWith(earlier), d.harmsLike(earlier), sameOverwrite:
+	case d.sharesGapWith(earlier), d.harmsLike(earlier), sameOverwrite, sameRemedy && d.duplicatesLike(earlier):
 		return true
 	case d.Gaps == nil, earlier.Gaps == nil:
 		return sameRemedy || d.Family == earlier.Family && d.Outcome == earlier.Outcome

@@ -162,3 +162,21 @@ func TestAConditionWithinAFailureIsExplainedBelowItsHazard(t *testing.T) {
 		t.Errorf("the remarks are %q", got)
 	}
 }
+
+func TestEachCureIsOneFinding(t *testing.T) {
+	t.Parallel()
+	count := func(outcome evidence.Outcome, advice []string, stories ...Story) int {
+		var d Document
+		for i := range stories {
+			d.Runs = append(d.Runs, Run{Report: &assert.Report{Finding: &evidence.Finding{Outcome: outcome, Advice: advice[i]}}, Story: &stories[i]})
+		}
+		return len(d.Defects(""))
+	}
+	line, other, diff := []string{"at a.py:3"}, []string{"at b.py:9"}, []Change{{Place: "products"}}
+	if n := count(evidence.Lost, []string{"ack later", "retry"}, Story{Gaps: line, Family: "acked-early"}, Story{Gaps: line, Family: "error-swallowed"}); n != 2 {
+		t.Errorf("two mistakes at one line are %d findings", n)
+	}
+	if n := count(evidence.Duplicated, []string{"add a key", "add a key"}, Story{Gaps: line, Diff: diff}, Story{Gaps: other, Diff: diff}); n != 1 {
+		t.Errorf("one mistake at two lines is %d findings", n)
+	}
+}

@@ -92,9 +92,8 @@ func (v *view) explainBatch(f *finding) {
 		d := overwritten.stating(slices.DeleteFunc(slices.Clone(totals), func(d history.Difference) bool { return d.Got == "" })...)
 		f.Outcome, f.Cause, f.About, f.advice = d.outcome, d.word, &d.about, advice{usual: d.advice}
 		f.Reason = strings.TrimSuffix("two handlers have read and updated the same table at once: "+d.detail, ": ")
-	} else if totals != nil { // either a race or a batch
-		f.advice = advice{usual: "handle one message at a time; or else lock what a handler reads and writes back, " +
-			"and let a batch do the work of each of its messages"}
+	} else if totals != nil { // a race, a batch and handlers that wait for each other need different cures
+		f.advice = advice{ignorable: f.advice.ignorable}
 	}
 }
 

@@ -76,6 +76,10 @@ func (r remedy) fit(a advice) string {
 		if lease := r.lease(); lease != "" {
 			return a.usual + " (the lease is now " + lease + ")"
 		}
+	case useOutbox:
+		if !slices.ContainsFunc(r.work(), func(s steps.Action) bool { return s.Store() != steps.Broker }) {
+			return "wait for the broker's confirm before you answer, and answer with an error if it does not come"
+		}
 	case publishAgain:
 		if r.neverCameAgain() {
 			return cmp.Or(r.againstEarlyAck(), outbox)
@@ -218,6 +222,12 @@ func (r remedy) besideTransaction() string {
 
 // againstRace is for two instances that have both passed a check.
 func (r remedy) againstRace() string {
+	for _, p := range units.Pairs(slices.Concat(r.profile.First, r.profile.One), "SELECT", "INSERT") {
+		isCreatedTwice := func(d history.Difference) bool { return d.Whole && d.Surplus && d.Place == p.Table }
+		if slices.ContainsFunc(r.trial.Totals, isCreatedTwice) { // no lock can hold a row that is not there yet
+			return "give " + p.Table + " a unique key on the columns by which you look its row up, and let the INSERT skip a row that exists"
+		}
+	}
 	one := r.profile.One
 	for _, p := range units.Pairs(one, "SELECT", "UPDATE", "DELETE") {
 		if !one[p.First].Locks() {

@@ -49,7 +49,7 @@ func settings() []setting {
 		{"kafka", lostAtStart, nil, `pass auto_offset_reset="earliest" to KafkaConsumer`},
 		{"aiokafka", []*cause{timerCommit}, nil, "pass enable_auto_commit=False to AIOKafkaConsumer, and await commit() after the work"},
 		{"aiokafka", lostAtStart, nil, `pass auto_offset_reset="earliest" to AIOKafkaConsumer`},
-		{"kafkajs", earlyCommit, nil, "await the work in eachMessage, because KafkaJS commits a message once that function has returned"},
+		{"kafkajs", earlyCommit, nil, "let the handler await its work, and commit an offset only when all messages below that offset are done"},
 		{"kafkajs", lostAtStart, nil, "subscribe with fromBeginning: true"},
 		{"github.com/segmentio/kafka-go", earlyCommit, nil, "call CommitMessages only after the work, and read with FetchMessage, because ReadMessage commits at once"},
 		{"github.com/segmentio/kafka-go", lostAtStart, nil, "set StartOffset: kafka.FirstOffset in the ReaderConfig"},
