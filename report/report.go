@@ -24,7 +24,8 @@ type Document struct {
 	Exit     int        `json:"exit" jsonschema:"mqlab's exit code"`
 	Unstable []Unstable `json:"unstable,omitempty" jsonschema:"labs whose verdicts differ from round to round"`
 	Test     *Test      `json:"test,omitempty" jsonschema:"set by mqlab test"`
-	Tests    []Test     `json:"tests,omitempty" jsonschema:"instead of test: the tests of a mqlab.yaml"`
+	Tests    []Test     `json:"tests,omitempty" jsonschema:"instead of test: the tests of a mqlab.yaml, or one for each kind of message"`
+	LastLine string     `json:"lastLine,omitempty" jsonschema:"the common verdict of several kinds of message"`
 	Shard    Shard      `json:"shard,omitzero" jsonschema:"set by --shard"`
 	Runs     []Run      `json:"runs"`
 	File     string     `json:"-"` // from which the document was read

@@ -53,6 +53,8 @@ type Test struct {
 	Footprint   []string        `json:"footprint,omitempty" jsonschema:"what a message leaves in the stores without a fault"`
 	Compared    []string        `json:"compared,omitempty" jsonschema:"the tables, keys, files, events and probes on which SAFE or PASSED rests"`
 	Table       history.Table   `json:"table,omitempty" jsonschema:"the evidence for each hazard at each step; an empty cell rules out SAFE"`
+	Unfed       []string        `json:"unfed,omitempty" jsonschema:"the subscriptions that have got no message; each rules out SAFE until it is excluded"`
+	Undone      bool            `json:"undone,omitempty" jsonschema:"the life cycle leaves nothing, so a further test ends before its last message"`
 	Logs        []string        `json:"logs,omitempty" jsonschema:"the files that get lines for the messages and are named like logs; each rules out SAFE until it is ignored"`
 	Scope       []string        `json:"scope,omitempty" jsonschema:"for SAFE and PASSED: what the verdict is about, and what no test tries"`
 	Masks       []string        `json:"masks,omitempty" jsonschema:"what differs between two runs without a fault, and how it is compared"`

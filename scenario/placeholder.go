@@ -1,11 +1,14 @@
 package scenario
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"maps"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/mqlab/mqlab/internal/lazy"
 )
@@ -15,6 +18,22 @@ const UUIDPlaceholder = "{uuid}"
 
 // UUIDMiddle is the same in every UUID of a message. It has the version 4 and the variant.
 const UUIDMiddle = "-abcd-4abc-8abc-"
+
+// NowPlaceholder is replaced by the time at which a message is sent.
+const NowPlaceholder = "{now}"
+
+// At returns a message with a time in the place of NowPlaceholder.
+func (f Fixture) At(now time.Time) Fixture {
+	fill := strings.NewReplacer(NowPlaceholder, now.UTC().Format("2006-01-02T15:04:05.000Z")).Replace
+	if bytes.Contains(f.Body, []byte(NowPlaceholder)) {
+		f.Body = []byte(fill(string(f.Body)))
+	}
+	f.Seed, f.Request, f.Headers = fill(f.Seed), fill(f.Request), maps.Clone(f.Headers)
+	for name, text := range f.Headers {
+		f.Headers[name] = fill(text)
+	}
+	return f
+}
 
 // HasPlaceholder reports whether a template differs from message to message.
 func HasPlaceholder(template string) bool {
@@ -42,14 +61,15 @@ func TemplateFor(message, text string) (string, error) {
 	kept := len(text) - digits
 	switch {
 	case !strings.Contains(message, text):
-		return "", fmt.Errorf("the message does not contain %q; the text must stand there uncompressed, as UTF-8", text)
+		return "", fmt.Errorf("the message does not contain %q; the text must stand there uncompressed, as UTF-8. "+
+			"If the ID is a binary number, as in Avro, send several real messages with --sample instead", text)
 	case HasPlaceholder(message):
 		return "", fmt.Errorf("the message already has %s or %s, which would change its length", Placeholder, UUIDPlaceholder)
 	case wholeUUID().MatchString(text):
 		return UUIDPlaceholder, nil
 	case kept < 0:
 		return "", fmt.Errorf("%q has %d bytes, and a message's number needs %d; "+
-			"take a sample with a longer ID", text, len(text), digits)
+			"take a message with a longer ID, or send several real messages with --sample instead", text, len(text), digits)
 	case strings.ToValidUTF8(text[:kept], "") != text[:kept]:
 		return "", errors.New("the number would cut a character in two; take a sample whose ID ends with ASCII")
 	}

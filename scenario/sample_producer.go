@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"bytes"
 	"slices"
 
 	"github.com/mqlab/mqlab/internal/lazy"
@@ -18,40 +17,34 @@ type SampleProducer struct {
 }
 
 // Renew returns the counterpart of each sample among the messages that their producer has published again, in which IDs
-// and times may differ. That is a message with the same body, or else the next message on the sample's way.
-// complete is false if some samples have no counterpart.
+// and times may differ. That is a message on the sample's way: one with the same body, the one at the sample's position, or
+// else the next. complete is false if some samples have no counterpart.
 func Renew(samples, again []message.Sample) (renewed []message.Sample, complete bool) {
-	again = slices.Clone(again)
-	take := func(fits func(message.Sample) bool) (s message.Sample, found bool) {
-		if i := slices.IndexFunc(again, fits); i >= 0 {
-			s, found = again[i], true
-			again = slices.Delete(again, i, i+1)
-		}
-		return s, found
-	}
-	renewed = slices.Clone(samples)
-	var changed []int
-	for i, old := range samples {
-		isSame := func(s message.Sample) bool { return sameWay(old, s) && bytes.Equal(old.RawBody(), s.RawBody()) }
-		if s, found := take(isSame); found {
-			renewed[i] = withOwnSecrets(old, s)
-		} else {
-			changed = append(changed, i)
+	renewed, taken := make([]message.Sample, len(samples)), make([]bool, len(again))
+	take := func(fits func(old *message.Sample, at int) bool) {
+		for i := range samples {
+			for at := 0; at < len(again) && renewed[i].Position == 0; at++ {
+				if !taken[at] && fits(&samples[i], at) && WayOf(samples[i]) == WayOf(again[at]) {
+					renewed[i] = withOwnSecrets(samples[i], again[at])
+					renewed[i].Position, taken[at] = at+1, true
+				}
+			}
 		}
 	}
-	for _, i := range changed {
-		s, found := take(func(s message.Sample) bool { return sameWay(samples[i], s) })
-		if !found {
-			return nil, false
-		}
-		renewed[i] = withOwnSecrets(samples[i], s)
+	take(func(old *message.Sample, at int) bool {
+		return old.Body == again[at].Body && old.BodyBase64 == again[at].BodyBase64
+	})
+	take(func(old *message.Sample, at int) bool { return old.Position == at+1 })
+	take(func(old *message.Sample, _ int) bool { return old.Position == 0 })
+	if slices.ContainsFunc(renewed, func(s message.Sample) bool { return s.Position == 0 }) {
+		return nil, false
 	}
 	return renewed, true
 }
 
-// sameWay reports whether two samples have the same destination, and routing keys that differ at most in an ID.
-func sameWay(a, b message.Sample) bool {
-	return a.To == b.To && a.Exchange == b.Exchange && a.Tag == b.Tag && moment.General(a.RoutingKey) == moment.General(b.RoutingKey)
+// WayOf is the same for samples with one destination, whose routing keys differ at most in an ID.
+func WayOf(s message.Sample) [4]string {
+	return [4]string{s.To, s.Exchange, s.Tag, moment.General(s.RoutingKey)}
 }
 
 var secretHeader = lazy.Regexp(`(?i)REDACTED|(` + secretname.Password + `|` + secretname.Word + `|cookie|auth|authorization|jwt)=`)

@@ -66,13 +66,19 @@ func withTexts(samples []message.Sample, change func([]string) []string) []messa
 
 func (c *checker) samples(t *Test) {
 	c.refuse(t.Producer != nil && (!c.sc.Sampled() || len(t.Producer.Command) == 0), "$.test.producer", "a producer requires a command and samples")
+	c.refuse(t.Earlier != nil && !c.sc.Sampled(), "$.test.earlier", "earlier requires samples")
 	if !c.sc.Sampled() {
 		return
 	}
 	const at = "$.test.samples"
 	c.refuse(c.sc.template() != "" || len(t.Next) > 0, at, "samples cannot be combined with message, send, request or next")
-	for i := range t.Samples {
-		place, err := t.Samples[i].Check()
+	c.eachSample(at, t.Samples)
+	c.eachSample("$.test.earlier", t.Earlier)
+}
+
+func (c *checker) eachSample(at string, samples []message.Sample) {
+	for i := range samples {
+		place, err := samples[i].Check()
 		c.refuse(err != nil, fmt.Sprintf("%s[%d].%s", at, i, place), "%v", err)
 	}
 }

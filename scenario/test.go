@@ -31,6 +31,7 @@ type Test struct {
 	Request       string           `json:"request,omitempty" jsonschema:"calls the program, once for each message: a command whose exit code 0 means success, or METHOD URL with message as the body; {n} as in message"`
 	Next          []Next           `json:"next,omitempty" jsonschema:"the later messages of a life cycle, in order; probes read its end"`
 	Samples       []message.Sample `json:"samples,omitempty" jsonschema:"instead of message: real messages, which are sent as they are"`
+	Earlier       []message.Sample `json:"earlier,omitempty" jsonschema:"real messages on which the samples depend; the program handles them once, before the test"`
 	Producer      *SampleProducer  `json:"producer,omitempty" jsonschema:"the command that has published the samples; it runs again in the sandbox, for the data that they refer to"`
 	Retry         bool             `json:"retry,omitempty" jsonschema:"the caller repeats a request until the request succeeds"`
 	Outage        source.Duration  `json:"outage,omitempty" jsonschema:"how long the destination of the events stays away, and the limit for a lasting failure if time cannot skip; default 15s"`

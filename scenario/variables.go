@@ -21,6 +21,7 @@ func (l *Lab) WithSettings(change func([]string) []string) *Lab {
 	lists := []*[]string{&test.Command, &test.Env, &test.MoreProbes, &test.Events, &test.Invariants, &test.Ignore, &test.Servers, &test.Reach, &test.Copies, &sc.Headers}
 	texts := []*string{&test.Probe, &test.Request, &test.Setup, &sc.Seed, &sc.Send, &sc.Key, &sc.Message}
 	test.Next, test.Samples = slices.Clone(test.Next), withTexts(test.Samples, change)
+	test.Earlier = withTexts(test.Earlier, change)
 	if test.Producer != nil {
 		test.Producer = new(*test.Producer)
 		lists = append(lists, &test.Producer.Command, &test.Producer.Env)

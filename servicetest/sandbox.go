@@ -32,7 +32,7 @@ func (t *Test) withSandbox(ctx context.Context, c sandbox.Config, use func(*sand
 	if err := prepare(box); err != nil {
 		return nil, err
 	}
-	if err := t.runProducer(ctx, box); err != nil {
+	if err := t.prepareSamples(ctx, box); err != nil {
 		return nil, err
 	}
 	result, err := use(box)

@@ -25,6 +25,7 @@ jobs:
           - batches
           - chains
           - closed
+          - kinds
           - findings
           - arrival
           - blind

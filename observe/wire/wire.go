@@ -73,6 +73,16 @@ type Subscription struct {
 	Lease, Silence time.Duration
 }
 
+// IsPrivate reports whether a queue looks like a framework's own, such as one for replies. A server-named queue with a
+// binding does not.
+func (s Subscription) IsPrivate() bool {
+	_, bound := message.OfAlias(s.To)
+	return s.Vanishes && !bound || s.To == directReplies
+}
+
+// directReplies is RabbitMQ's name for replies without a queue.
+const directReplies = "amq.rabbitmq.reply-to"
+
 // Watcher observes all connections of a program. Its methods are
 // called from several goroutines. An error ends the connection.
 type Watcher interface {

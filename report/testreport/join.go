@@ -130,6 +130,11 @@ func worse(a, b *evidence.Finding) bool {
 func addLimits(whole, part *history.History) {
 	c, o := &whole.Course, &part.Course
 	whole.State.Gaps = union(whole.State.Gaps, part.State.Gaps)
+	for name, fed := range o.Subscriptions {
+		if known, both := c.Subscriptions[name]; both {
+			c.Subscriptions[name] = known || fed
+		}
+	}
 	c.Shortened, c.Interrupted = c.Shortened || o.Shortened, c.Interrupted || o.Interrupted
 	c.Obstacle, whole.NoLines = cmp.Or(c.Obstacle, o.Obstacle), cmp.Or(whole.NoLines, part.NoLines)
 	whole.Libraries = union(whole.Libraries, part.Libraries)

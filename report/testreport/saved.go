@@ -9,7 +9,6 @@ import (
 	"github.com/mqlab/mqlab/scenario/source"
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/migrate"
-	"github.com/mqlab/mqlab/servicetest/verdict"
 )
 
 // Load reads and judges a saved history.
@@ -23,22 +22,6 @@ func Load(path string) (*Test, error) {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
 	return t, nil
-}
-
-// Failed names the faults that have failed in a saved history.
-// The names only change the order of the next test, so a missing or damaged history is no error.
-func Failed(path string) (names []string) {
-	h, err := migrate.LoadHistory(path)
-	if err != nil {
-		return nil
-	}
-	findings := verdict.Findings(h)
-	for i, f := range findings {
-		if trial := h.Exposing(findings, i); trial > 0 && f.Fails() {
-			names = append(names, h.Trials[trial].Fault.Name)
-		}
-	}
-	return names
 }
 
 // Open judges a history that Hide has completed.

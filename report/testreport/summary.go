@@ -245,16 +245,20 @@ func (t *Test) limits() string {
 // openPlaces names what mqlab has assumed, and what the verdict does not cover.
 func (t *Test) openPlaces() (s sentences) {
 	s.list("created by mqlab", t.History.Course.Supplied)
+	unfed, excluded := t.History.Unfed()
+	s.list("subscriptions that got no message", unfed)
 	outcome := verdict.Of(t.Findings)
 	if outcome == assert.Violated {
 		return s
 	}
+	s.list("subscriptions left to other tests", excluded)
 	open := verdict.OmissionsOf(t.History, t.Findings)
 	s.list("work that a fault has missed", t.emptyCells())
 	if outcome == assert.Held {
 		s.list("checked only by the probes", open.Reached)
 		s.list("not compared", open.Uncompared)
 		s.list("different after the faults", open.Different)
+		s.list("not tested", open.Untested)
 		s.list("undecided", briefly(open.Undecided))
 		s.list("SAFE also needs", briefly(open.Untried))
 	}

@@ -149,12 +149,14 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Compared:    t.compared(),
 		Table:       t.table(),
 		Logs:        logsOf(h),
+		Undone:      h.State.Undone,
 		Scope:       t.scope(),
 		Notes:       t.Notes(),
 		Guesses:     guesses(&h.Profile),
 		Part:        t.part(),
 		RequireSafe: h.Setup.Choice.RequireSafe,
 	}
+	d.Test.Unfed, _ = h.Unfed()
 	unfinished := h.Course.Interrupted && h.Course.Stage == history.Baseline
 	if p := &h.Profile; !t.BaselineFailed() && !unfinished {
 		d.Test.Units, d.Test.Background = units.Path(Located(h)), units.Background(p.Habits, p.Noise, slices.Concat(p.One, p.Many))

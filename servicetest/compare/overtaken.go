@@ -1,6 +1,9 @@
 package compare
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // OnlyNotesMissing reports whether the life cycles of a run lack nothing but rows that accompany a passing state.
 //
@@ -44,4 +47,21 @@ func besideOverwritten(changed, later map[cell]int) (tables []TableID) {
 		}
 	}
 	return tables
+}
+
+// UndoneByLastPart returns the places in which the earlier messages of a life cycle have left work for the last one to change.
+func (u Usual) UndoneByLastPart() []string {
+	steps := u.latestSteps()
+	last := slices.IndexFunc(steps, func(s Step) bool { return s.Part == steps[len(steps)-1].Part })
+	if last <= 0 {
+		return nil
+	}
+	return u.Work(u.Path[steps[last].Before].inStores(), u.Path[steps[len(steps)-1].After].inStores())
+}
+
+func (o *Changes) inStores() *Changes {
+	part := *o
+	part.Tables = maps.Clone(o.Tables)
+	maps.DeleteFunc(part.Tables, func(_ TableID, t Table) bool { return !t.isStored() })
+	return &part
 }

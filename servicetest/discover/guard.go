@@ -27,6 +27,8 @@ type guard struct {
 	fence  *launch.Fence
 	wrote  atomic.Bool // the program has changed some data
 
+	diary diary
+
 	mu      sync.Mutex
 	stopped error
 }
@@ -63,6 +65,7 @@ func (g *guard) start(ctx context.Context, l *launch.Launcher, o launch.Options)
 		defer g.mu.Unlock()
 		m, ops := namer.Describe(m, data)
 		g.stores.Note(m, data, ops, false)
+		g.diary.changed(m)
 		if m.Changes() && !m.Datagram && !strings.HasPrefix(m.Target, mock.Prefix) {
 			g.wrote.Store(true)
 		}
@@ -90,6 +93,7 @@ func (g *guard) err() error {
 // Published makes the guard see what goes to the survey's broker.
 func (w *watcher) Published(ctx context.Context, all []wire.Publication) error {
 	for _, p := range all {
+		w.guard.diary.changed(moment.Moment{Verb: moment.Publish, Target: p.To})
 		publish := harm.Change{Moment: moment.Moment{Verb: moment.Publish}, Data: wire.Unzipped(p.Body), Temporary: true}
 		if _, err := w.guard.Check(ctx, publish); err != nil {
 			return err

@@ -48,16 +48,45 @@ func (p Program) Record(ctx context.Context, d brokers.Driver, at brokers.Addres
 // only after its publish.
 const lastWrites = 3 * time.Second
 
-// Reproduce runs the producer of the program's samples in a sandbox that has a broker, and returns the new samples.
-// The sandbox then has the producer's data, and an empty broker.
-func (p Program) Reproduce(ctx context.Context, box *sandbox.Sandbox, d brokers.Driver) (renewed []message.Sample, _ error) {
+// Produce runs the producer of the program's samples until it ends, and returns what it has published. The sandbox then has
+// the producer's data, if it has written any, and an empty broker.
+func (p Program) Produce(ctx context.Context, d brokers.Driver) (published []message.Sample, wrote bool, err error) {
+	wrote, err = p.runProducer(ctx, d, Recording{Take: func(s message.Sample) {
+		if s.Position = len(published) + 1; len(published) < mostMessages {
+			published = append(published, s)
+		}
+	}})
+	return published, wrote, err
+}
+
+// Inside returns the program in a sandbox.
+func (p Program) Inside(box *sandbox.Sandbox) Program {
+	p.Test = new(*p.Test)
+	p.Env, p.box, p.Fence = slices.Concat(p.Env, box.Env()), box, box.Fence
+	return p
+}
+
+func (p Program) runProducer(ctx context.Context, d brokers.Driver, r Recording) (wrote bool, err error) {
 	test, producer := *p.Test, p.Producer
-	test.Command, test.Env = producer.Command, slices.Concat(producer.Env, test.Env, box.Env())
+	test.Command, test.Env = producer.Command, slices.Concat(producer.Env, test.Env)
 	if producer.Folder != "" {
 		test.Command = slices.Concat([]string{"sh", "-c", `cd -- "$0" && exec "$@"`, producer.Folder}, test.Command)
 	}
-	p.Test, p.box, p.Fence = &test, box, box.Fence
+	p.Test = &test
+	err = p.box.WithSpareBroker(ctx, func(at brokers.Address, proto wire.Protocol) (err error) {
+		wrote, err = p.Record(ctx, d, at, proto, r)
+		return err
+	})
+	return wrote, err
+}
 
+// Reproduce is Produce for samples that are known. It returns their counterparts, and needs no more than those.
+func (p Program) Reproduce(ctx context.Context, d brokers.Driver, samples []message.Sample) (renewed []message.Sample, err error) {
+	defer func() {
+		if err != nil {
+			err = fmt.Errorf("run the producer of the samples: %w; to use the samples as they are, delete the key producer, and write their data with --setup", err)
+		}
+	}()
 	var again []message.Sample
 	var completed atomic.Pointer[time.Time]
 	r := Recording{
@@ -65,29 +94,25 @@ func (p Program) Reproduce(ctx context.Context, box *sandbox.Sandbox, d brokers.
 			if len(again) < mostMessages {
 				again = append(again, s)
 			}
-			if completed.Load() == nil && len(again) >= len(test.Samples) {
-				if _, complete := scenario.Renew(test.Samples, again); complete {
+			if completed.Load() == nil && len(again) >= len(samples) {
+				if _, complete := scenario.Renew(samples, again); complete {
 					completed.Store(new(time.Now()))
 				}
 			}
 		},
 		Enough: func() bool { return completed.Load() != nil && time.Since(*completed.Load()) > lastWrites },
 	}
-	err := box.WithSpareBroker(ctx, func(at brokers.Address, proto wire.Protocol) error {
-		_, err := p.Record(ctx, d, at, proto, r)
-		return err
-	})
-	if err != nil {
+	if _, err := p.runProducer(ctx, d, r); err != nil {
 		return nil, err
 	}
-	renewed, complete := scenario.Renew(test.Samples, again)
+	renewed, complete := scenario.Renew(samples, again)
 	if !complete {
-		return nil, fmt.Errorf("it has published %d message(s), and not one for each of the %d samples", len(again), len(test.Samples))
+		return nil, fmt.Errorf("it has published %d message(s), and not one for each of the %d samples", len(again), len(samples))
 	}
 	return renewed, nil
 }
 
-// mostMessages bounds those that Reproduce keeps.
+// mostMessages bounds those that are kept of a producer.
 const mostMessages = 10_000
 
 type recorder struct {

@@ -40,6 +40,7 @@ type Program struct {
 	Fence          *launch.Fence // leads to the test's servers; may be nil
 	State          string        // the state folder
 	Message        string        // the template of the test's messages
+	Seed           string        // runs before each sample
 	// Console gets the warnings, and may be nil.
 	Console interface {
 		Note(format string, args ...any)
@@ -75,6 +76,21 @@ type Found struct {
 
 // Subscriptions runs the program on a broker of its own, and creates the queues and topics that it misses.
 func (p Program) Subscriptions(ctx context.Context, d brokers.Driver, at brokers.Address, proto wire.Protocol) (Found, error) {
+	return p.subscribe(ctx, d, at, proto, nil)
+}
+
+// subscribed is a program that has made its subscriptions, and is still running.
+type subscribed struct {
+	Found
+	process  launch.Process
+	watcher  *watcher
+	supplier *sources.Supplier
+}
+
+// subscribe is Subscriptions, and lets a function use the running program. use may be nil.
+func (p Program) subscribe(
+	ctx context.Context, d brokers.Driver, at brokers.Address, proto wire.Protocol, use func(context.Context, subscribed) error,
+) (found Found, _ error) {
 	w := &watcher{guard: p.newGuard()}
 	supplier := new(sources.Topology).Supplier(&scenario.Scenario{Test: p.Test}, d, func() brokers.Address { return at })
 	l, err := p.open(ctx, supplier.Attach(proto), at.URL(), w)
@@ -92,8 +108,15 @@ func (p Program) Subscriptions(ctx context.Context, d brokers.Driver, at brokers
 		}
 		return again, errors.Join(err, w.refusal())
 	}
-	err = p.run(ctx, l, w.guard, quest{goal: "subscribed to a queue or topic of " + d.Name(), done: w.complete, mend: create, retry: supplier.Lacked})
-	return Found{Subscriptions: w.lasting(), Created: created, Routes: routesTo(ctx, d, at, w.lasting())}, err
+	then := func(ctx context.Context, process launch.Process) error {
+		found = Found{Subscriptions: w.lasting(), Created: created, Routes: routesTo(ctx, d, at, w.lasting())}
+		if use == nil {
+			return nil
+		}
+		return use(ctx, subscribed{found, process, w, supplier})
+	}
+	err = p.run(ctx, l, w.guard, quest{goal: "subscribed to a queue or topic of " + d.Name(), done: w.complete, mend: create, retry: supplier.Lacked, then: then})
+	return found, err
 }
 
 func routesTo(ctx context.Context, d brokers.Driver, at brokers.Address, all []wire.Subscription) map[wire.Subscription][]message.Route {
@@ -101,7 +124,7 @@ func routesTo(ctx context.Context, d brokers.Driver, at brokers.Address, all []w
 	for _, s := range all {
 		routes[s] = message.Tagged(s.Filter)
 		if driver, ok := d.(brokers.Exchanger); ok {
-			bindings, _ := driver.Bindings(ctx, at, s.To) // the test finds those of a queue that has gone with the program
+			bindings, _ := driver.Bindings(ctx, at, s.To) // the test finds those that are missing here
 			routes[s] = sources.Choices(s.To, bindings)
 		}
 	}
@@ -136,6 +159,8 @@ type quest struct {
 	mend func() (again bool, err error)
 	// retry reports whether a program that has ended may get further at its next start.
 	retry func() bool
+	// then is called when the quest is done, before the program is ended. It may be nil.
+	then func(context.Context, launch.Process) error
 }
 
 // run starts the program until the quest is done.
@@ -154,11 +179,15 @@ func (p Program) pursue(ctx context.Context, l *launch.Launcher, g *guard, q que
 		notice := time.AfterFunc(noticeAfter, func() { p.noteSlowStart(q, output.copy()) })
 		again, ended, err := p.watch(l, process, learned, q)
 		notice.Stop()
+		succeeds := q.done() && !again
+		if succeeds && err == nil && q.then != nil {
+			err = q.then(ctx, process)
+		}
 		process.Kill()
 		l.Flush()
 		_, _ = l.Bury(ctx) // the next start would otherwise wait for its own session, and then time out
 		switch err = errors.Join(err, ctx.Err(), process.Refused(), g.err()); {
-		case err != nil, q.done() && !again, q.finite && ended && succeeded(process):
+		case err != nil, succeeds, q.finite && ended && succeeded(process):
 			return err
 		case again && starts < mostStarts:
 		case ended && q.retry():

@@ -1,11 +1,11 @@
 package discover
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/observe/wire"
 )
 
@@ -31,9 +31,10 @@ func (w *watcher) Subscribed(s wire.Subscription) {
 	})
 	if i < 0 {
 		w.subscriptions, w.latest = append(w.subscriptions, s), time.Now()
-	} else if s.By != "" {
-		w.subscriptions[i].By = s.By
+		return
 	}
+	known := &w.subscriptions[i]
+	known.By, known.Standby = cmp.Or(s.By, known.By), known.Standby && s.Standby
 }
 
 func (w *watcher) Missing(name string) { w.Lacks(name) }
@@ -70,25 +71,24 @@ func (w *watcher) complete() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	quiet := privateFirst
-	if slices.ContainsFunc(w.subscriptions, func(s wire.Subscription) bool { return !private(s) }) {
+	if slices.ContainsFunc(w.subscriptions, func(s wire.Subscription) bool { return !s.IsPrivate() }) {
 		quiet = burst
 	}
 	return w.subscriptions != nil && time.Since(w.latest) > quiet
+}
+
+// hasPartitions reports whether each group has let the program begin to read.
+func (w *watcher) hasPartitions() bool {
+	return !slices.ContainsFunc(w.lasting(), func(s wire.Subscription) bool { return s.Standby })
 }
 
 // lasting returns the subscriptions without the private queues of a framework, if any other is left.
 func (w *watcher) lasting() []wire.Subscription {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	lasting := slices.DeleteFunc(slices.Clone(w.subscriptions), private)
+	lasting := slices.DeleteFunc(slices.Clone(w.subscriptions), wire.Subscription.IsPrivate)
 	if len(lasting) == 0 {
 		return slices.Clone(w.subscriptions)
 	}
 	return lasting
-}
-
-// private reports whether a queue looks like a framework's own. A server-named queue with a binding does not.
-func private(s wire.Subscription) bool {
-	_, bound := message.OfAlias(s.To)
-	return s.Vanishes && !bound
 }

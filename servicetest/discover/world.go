@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"net/url"
-	"slices"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/observe/wire"
@@ -32,9 +31,7 @@ func (w *World) Start(ctx context.Context, p *Program) (err error) {
 	if w.box, err = sandbox.Open(ctx, c); err != nil {
 		return err
 	}
-	inside := *p.Test
-	inside.Env = slices.Concat(p.Env, w.box.Env())
-	p.Test, p.box, p.Fence = &inside, w.box, w.box.Fence
+	*p = p.Inside(w.box)
 	return nil
 }
 

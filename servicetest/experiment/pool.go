@@ -185,6 +185,12 @@ func (p *pool) count(r run.Recording) {
 	sum.Spent.Waits += c.Spent.Waits
 	sum.Spent.Looks += c.Spent.Looks
 	sum.Foreign = slices.Compact(slices.Sorted(slices.Values(slices.Concat(sum.Foreign, c.Foreign))))
+	if sum.Subscriptions == nil {
+		sum.Subscriptions = history.Subscriptions{}
+	}
+	for name, fed := range c.Subscriptions { // a retry queue gets its messages only after a fault
+		sum.Subscriptions[name] = sum.Subscriptions[name] || fed
+	}
 	for _, w := range r.History.Waits {
 		i := slices.IndexFunc(p.effort.Waits, func(o history.Wait) bool { return o.For == w.For })
 		if i < 0 {
@@ -200,7 +206,7 @@ func (p *pool) count(r run.Recording) {
 // complete adds the sums of all runs to a history, and the places that any world has refused.
 func (p *pool) complete(h *history.History) {
 	sum := p.effort.Course
-	h.Course.Starts, h.Course.Spent, h.Course.Foreign = sum.Starts, sum.Spent, sum.Foreign
+	h.Course.Starts, h.Course.Spent, h.Course.Foreign, h.Course.Subscriptions = sum.Starts, sum.Spent, sum.Foreign, sum.Subscriptions
 	h.Waits = slices.SortedFunc(slices.Values(p.effort.Waits), func(a, b history.Wait) int { return cmp.Compare(b.Took, a.Took) })
 	for _, box := range append(slices.Clip(p.opened), p.first) {
 		h.State.Gaps = judge.WithGaps(h.State.Gaps, box.Refusals())

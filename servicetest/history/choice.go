@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/scenario/fault"
 )
 
@@ -24,6 +25,7 @@ type Choice struct {
 	Allow       []string       `json:"allow,omitempty"`       // outcomes that count for no fault
 	Accept      []string       `json:"accept,omitempty"`      // known failures; see Known
 	Waive       []string       `json:"waive,omitempty"`       // patterns for the omissions that the user accepts
+	Exclude     []string       `json:"exclude,omitempty"`     // patterns for the subscriptions that need no message
 	RequireSafe bool           `json:"requireSafe,omitempty"` // no omission is accepted
 	FailFast    bool           `json:"failFast,omitempty"`    // end at the first confirmed failure
 	Budget      time.Duration  `json:"budget,omitempty"`      // bounds the whole test; 0 means no limit
@@ -47,6 +49,11 @@ func withSIGTERM(name string) string { return signalName.ReplaceAllString(name, 
 func Names(part, name string) bool {
 	part = strings.ToLower(strings.TrimSpace(part))
 	return strings.Contains(strings.ToLower(name), part) || strings.Contains(strings.ToLower(withSIGTERM(name)), part)
+}
+
+// Describes reports whether an argument of --only is the text by which the output names a fault.
+func (p *Profile) Describes(only string, f scenario.Injection) bool {
+	return strings.EqualFold(Spaced(only), Spaced(p.Describe(f)))
 }
 
 // Insists reports whether the user wants the conditions of a hazard to count.

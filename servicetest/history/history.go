@@ -3,6 +3,7 @@
 package history
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -50,6 +51,8 @@ type Setup struct {
 	Broker     brokers.Origin `json:"broker,omitzero"`
 	Probes     []Probe        `json:"probes,omitempty"` // count on top of the comparison
 	Choice     Choice         `json:"choice,omitzero"`
+	// Untested names what the samples call for, and what no test of their kinds covers.
+	Untested []string `json:"untested,omitempty"`
 	// Emulated says why the program runs in an emulator, where the tracer may miss writes.
 	Emulated string `json:"emulated,omitempty"`
 	// ByCommand is set if the user's command sends the messages.
@@ -126,8 +129,27 @@ type Course struct {
 	Forecast *Forecast `json:"forecast,omitempty"`
 	// Supplied lists the exchanges, queues and topics that were missing, and that mqlab has created unasked.
 	Supplied []string `json:"supplied,omitempty"`
+	// Subscriptions is empty in the history of an earlier release.
+	Subscriptions Subscriptions `json:"subscriptions,omitempty"`
 	// Averted names the change before which mqlab has put the program back on the real clock.
 	Averted string `json:"averted,omitempty"`
+}
+
+// Subscriptions says for each queue or topic of the program whether it has got a message.
+type Subscriptions map[string]bool
+
+// Unfed returns the subscriptions that have got no message: those that the user has not excluded, and the others.
+func (h *History) Unfed() (open, excluded []string) {
+	for _, name := range slices.Sorted(maps.Keys(h.Course.Subscriptions)) {
+		switch {
+		case h.Course.Subscriptions[name]:
+		case scenario.MatchesAny(h.Setup.Choice.Exclude, name):
+			excluded = append(excluded, name)
+		default:
+			open = append(open, name)
+		}
+	}
+	return open, excluded
 }
 
 // Spent divides the real time of a test.

@@ -15,6 +15,7 @@ type State struct {
 	Masks      []string `json:"masks,omitempty"`      // what is not compared literally, and why
 	Erased     []string `json:"erased,omitempty"`     // the places whose work a mere restart erases
 	Supply     int      `json:"supply,omitempty"`     // see scenario.Scenario.Supply
+	Undone     bool     `json:"undone,omitempty"`     // the last message of a life cycle removes all that the others have stored
 	OnlyEvents bool     `json:"onlyEvents,omitempty"` // the events are all the work, so they must not repeat
 }
 

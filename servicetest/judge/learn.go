@@ -32,10 +32,14 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 	}
 	j.learnNoise(runs)
 	work, end := j.usual.Work(j.usual.End, cmp.Or(j.usual.Seeded, runs.idle.Changes())), runs.watched.End()
+	var undone []string
+	if !slices.ContainsFunc(work, isStored) {
+		undone = j.usual.UndoneByLastPart()
+	}
 	j.history = new(*batch.History)
 	j.history.Course.Stage = history.Baseline
 	j.history.State = history.State{
-		Compared: work, Masks: j.usual.Masks(), Gaps: WithGaps(end.Gaps, j.usual.Gaps), Exempt: union(end.Queues, nil), Supply: j.Supply,
+		Compared: union(work, undone), Undone: undone != nil, Masks: j.usual.Masks(), Gaps: WithGaps(end.Gaps, j.usual.Gaps), Exempt: union(end.Queues, nil), Supply: j.Supply,
 	}
 	state := &j.history.State
 	j.verdict = verdict.For(j.history)

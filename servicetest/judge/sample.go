@@ -2,7 +2,6 @@ package judge
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/observe/units"
@@ -30,14 +29,13 @@ func (j *Judge) requireNewSample(reference Reference) error {
 	if err != nil {
 		return err
 	}
-	stored := func(place string) bool { return !strings.HasPrefix(place, history.EventsTo) }
 	const cure = "record one that no consumer has handled, change its ID in the file, or test on an empty database with --server"
 	work, ignored := j.usual.Work(with.Changes(), before.Changes()), ignoredInsert(h.Profile.One)
 	switch {
-	case slices.ContainsFunc(work, stored):
+	case slices.ContainsFunc(work, isStored):
 	case ignored != "":
 		return history.Obstaclef("sample %d was skipped as a duplicate: %s has its row already; %s", n, ignored, cure)
-	case work == nil, slices.ContainsFunc(h.State.Compared, stored):
+	case work == nil, slices.ContainsFunc(h.State.Compared, isStored):
 		return history.Obstaclef("sample %d changes nothing in the stores%s. If the copied data has seen it, it was skipped as a duplicate; %s",
 			n, lastQuestion(h.Profile.One), cure)
 	case !j.test().Exempts(noStores):

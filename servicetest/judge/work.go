@@ -15,8 +15,7 @@ import (
 // requireWork makes sure that a test without a probe has something to compare, because any program would equal an
 // empty reference.
 func requireWork(h *history.History) error {
-	stored := slices.ContainsFunc(h.State.Compared, func(place string) bool { return !strings.HasPrefix(place, history.EventsTo) })
-	if stored || len(h.Setup.Probes) > 0 {
+	if slices.ContainsFunc(h.State.Compared, isStored) || len(h.Setup.Probes) > 0 {
 		return nil
 	}
 	if gaps := h.State.Gaps; len(gaps) > 0 {
@@ -36,6 +35,8 @@ func requireWork(h *history.History) error {
 	}
 	return history.Obstaclef("the message changes nothing%s; check the message and --ignore, or create its rows with --seed", question)
 }
+
+func isStored(place string) bool { return !strings.HasPrefix(place, history.EventsTo) }
 
 // skippedLog names a file that has received the message, and that is exempt only because of its name.
 func skippedLog(l moment.Line) string {

@@ -29,6 +29,7 @@ func TestAnOldHistoryKeepsItsVerdict(t *testing.T) {
 		"post-without-key":              "SAFE",
 		"recorded-schema-1":             "NOT SAFE",
 		"recorded-schema-3":             "NOT SAFE",
+		"recorded-schema-4":             "NOT SAFE",
 		"redone":                        "NOT SAFE",
 		"reordered":                     "NOT SAFE",
 		"safe":                          "SAFE",

@@ -70,9 +70,11 @@ func decode(text []byte) (*history.History, error) {
 		return nil, located(text, err)
 	}
 	switch version.Schema {
-	case history.Schema:
+	case 4, history.Schema: // schema 5 only adds keys
 		h := new(history.History)
-		return h, decodeStrictly(text, h)
+		err := decodeStrictly(text, h)
+		h.Schema = history.Schema
+		return h, err
 	case 3:
 		var old historyOfSchema3
 		err := decodeStrictly(text, &old)

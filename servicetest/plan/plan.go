@@ -300,10 +300,10 @@ func (s Situation) Impossible(f scenario.Injection) string {
 }
 
 func (s Situation) leftOut(f scenario.Injection) string {
-	switch {
+	switch describes := func(only string) bool { return s.Profile.Describes(only, f) }; {
 	case s.Choice.Skips(f.Halt.Kind().Hazard):
 		return history.LeftOutBySkip
-	case !selected(s.Choice, f.Names()):
+	case !selected(s.Choice, f.Names()) && !slices.ContainsFunc(s.Choice.Only, describes):
 		return history.LeftOutByOnly
 	}
 	return ""

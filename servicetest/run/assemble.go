@@ -106,7 +106,7 @@ func (r *running) addMessages() {
 		Supervisor: r.Supervisor, Prober: r.Prober, Client: r.client,
 	}
 	r.Feeder = &feed.Feeder{
-		Scenario: r.Scenario, Reserve: e.Reserve, First: r.known.First, SentWord: e.SentWord, Patience: patience, Source: r.Source,
+		Scenario: r.Scenario, Reserve: e.Reserve, First: r.known.First, Now: r.now, SentWord: e.SentWord, Patience: patience, Source: r.Source,
 		Clock: r.Clock, Loop: r.Loop, Ledger: r.Ledger, Profile: r.Profile, Supervisor: r.Supervisor,
 		Waiter: r.Waiter, Prober: r.Prober, Done: r.Done, Client: r.client,
 	}

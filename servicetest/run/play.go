@@ -189,7 +189,7 @@ func (r *running) seed(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return probe.Write(ctx, r.Scenario.Generate("", number).Seed)
+	return probe.Write(ctx, r.Scenario.Generate("", number).At(r.now()).Seed)
 }
 
 // conclude lets the program settle, and looks at the stores unless it is stuck.

@@ -63,6 +63,10 @@ func (rec *Recorder) History() *history.History {
 
 func addContact(h *history.History, r *ledger.Records) {
 	h.Profile.Process.Transacts, h.Course.Others = r.Contact.Transacts, r.Contact.Others
+	h.Course.Subscriptions = history.Subscriptions{}
+	for name := range r.Contact.Handlers {
+		h.Course.Subscriptions[name] = r.Contact.Fed[name] || h.Profile.Source.Is(name)
+	}
 	h.Profile.Subscription.Filters = slices.Clone(r.Contact.Filters)
 	for _, i := range r.Instances {
 		if paths := i.Process.Mapped(); len(paths) > 0 {

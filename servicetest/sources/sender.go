@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/observe/launch"
@@ -125,4 +126,11 @@ func (s *sender) close(ctx context.Context) {
 	}
 	s.command = nil
 	clear(s.producers)
+}
+
+// SendSample sends the first sample of a scenario as a test would. It needs no source that is prepared.
+func SendSample(ctx context.Context, c Config, number int64) error {
+	s := &sender{Config: &c, producers: map[string]brokers.Producer{}}
+	defer s.close(ctx)
+	return s.send(ctx, Parcel{Fixture: c.Scenario.WithSample(c.Scenario.Generate("", number).At(time.Now()), 0)}, 0)
 }

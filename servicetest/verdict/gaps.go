@@ -51,7 +51,7 @@ func (t Test) gaps(h *history.History) (findings []evidence.Finding) {
 		"the first instance began at the latest offset, so such a crash may lose messages; "+
 			"set auto.offset.reset=earliest")
 	for _, part := range t.Setup.Choice.Only {
-		why := whyUnstruck(h.Trials, part)
+		why := whyUnstruck(h, part)
 		require(why != "", topicNoStrike, fmt.Sprintf("faults named %q", part), why)
 	}
 	mention(t.Course.Skipped > 0, fmt.Sprintf("%d more crash points", t.Course.Skipped),
@@ -60,10 +60,11 @@ func (t Test) gaps(h *history.History) (findings []evidence.Finding) {
 }
 
 // whyUnstruck returns why no fault that a value of --only selects has struck, or "".
-func whyUnstruck(trials []history.Trial, part string) string {
+func whyUnstruck(h *history.History, part string) string {
 	why := "no such fault has struck; compare --only with the names that --verbose prints"
-	for _, t := range trials {
-		if !history.Names(part, t.Fault.Name) && !history.Names(part, t.Fault.Formerly) {
+	for _, t := range h.Trials {
+		isNamed := history.Names(part, t.Fault.Name) || history.Names(part, t.Fault.Formerly)
+		if !isNamed && !h.Profile.Describes(part, t.Fault) {
 			continue
 		}
 		if t.Struck() {

@@ -19,6 +19,8 @@ type Omissions struct {
 	Undecided  []string // the faults after which a message's fate is unknown
 	Untried    []string // the faults that would count and apply to the program
 	Missed     []string // the rows of the table that have an empty cell
+	Unfed      []string // the subscriptions that have got no message
+	Untested   []string // see history.Setup
 
 	// Unaccepted names each omission that the user has not chosen, as --waive takes it.
 	Unaccepted []string
@@ -26,7 +28,7 @@ type Omissions struct {
 
 // None reports whether the account is complete.
 func (o Omissions) None() bool {
-	return !o.Chosen && len(slices.Concat(o.Reached, o.Uncompared, o.Different, o.Undecided, o.Untried, o.Missed)) == 0
+	return !o.Chosen && len(slices.Concat(o.Reached, o.Uncompared, o.Different, o.Undecided, o.Untried, o.Missed, o.Unfed, o.Untested)) == 0
 }
 
 // OmissionsOf decides between SAFE and PASSED. It reads no trial, so it also suits the merged parts of a test.
@@ -43,6 +45,13 @@ func OmissionsOf(h *history.History, findings []evidence.Finding) Omissions {
 	}
 	for _, row := range h.Table.Incomplete() {
 		add(&o.Missed, "missed", row.Name())
+	}
+	unfed, _ := h.Unfed()
+	for _, name := range unfed {
+		add(&o.Unfed, "no message", name)
+	}
+	for _, what := range h.Setup.Untested {
+		add(&o.Untested, "not tested", what)
 	}
 	for _, gap := range h.State.Gaps {
 		switch {

@@ -57,3 +57,16 @@ func TestEachOmissionHasItsOwnWaiver(t *testing.T) {
 		}
 	}
 }
+
+func TestASubscriptionWithoutAMessageRulesOutSafe(t *testing.T) {
+	t.Parallel()
+	h := &history.History{Course: history.Course{Subscriptions: history.Subscriptions{"orders": true, "refunds": false, "orders.dead": false}}}
+	h.Setup.Choice.Exclude = []string{"*.dead"}
+	if o := OmissionsOf(h, nil); o.None() || !slices.Equal(o.Unaccepted, []string{"no message: refunds"}) {
+		t.Errorf("the omissions are %+v", o)
+	}
+	h.Setup.Choice.Exclude = []string{"*.dead", "refunds"}
+	if o := OmissionsOf(h, nil); !o.None() {
+		t.Errorf("with both excluded, the omissions are %+v", o)
+	}
+}

@@ -21,6 +21,8 @@ const (
 	topicUndecided   = "Undecided"
 	topicUntried     = "Fault not tried"
 	topicMissed      = "Work missed"
+	topicUnfed       = "Subscription without a message"
+	topicUntested    = "Samples not tested"
 	topicBaseline    = "Baseline run failed"
 	topicEndedEarly  = "Ended early"
 	topicNoStrike    = "No fault has struck"
@@ -89,6 +91,8 @@ func whyPassed(h *history.History, findings []evidence.Finding) (topics []string
 	add(o.Different != nil, topicDifferent)
 	add(o.Undecided != nil, topicUndecided)
 	add(o.Missed != nil, topicMissed)
+	add(o.Unfed != nil, topicUnfed)
+	add(o.Untested != nil, topicUntested)
 	return topics
 }
 

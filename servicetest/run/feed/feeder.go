@@ -27,7 +27,8 @@ const forStart = "the program to start"
 type Feeder struct {
 	Scenario   *scenario.Scenario
 	Reserve    func(count int64) (int64, error)
-	First      int64 // the number that stands for the first sample
+	First      int64            // the number that stands for the first sample
+	Now        func() time.Time // on the program's clock
 	SentWord   history.Word
 	Patience   time.Duration
 	Clock      *clock.Clock

@@ -59,6 +59,9 @@ func (f *Feeder) add(t *ledger.Trial, lane int) (m *ledger.Message, err error) {
 	}
 	parts := f.Scenario.Cycle(number)
 	parts = parts[:cmp.Or(f.parts, len(parts))]
+	for i := range parts {
+		parts[i] = parts[i].At(f.Now())
+	}
 	parts[0] = f.Scenario.WithSample(parts[0], number-f.First)
 	f.Ledger.With(func(r *ledger.Records) {
 		m = r.Sent(t, ledger.Parcel{Fixture: parts[0], Lane: lane}, f.SentWord, f.Profile.Source.Name)

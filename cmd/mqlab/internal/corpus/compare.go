@@ -75,16 +75,18 @@ func reasonsOf(d *report.Document, t *report.Test) []string {
 
 func resultOf(verdict string, d *report.Document) result {
 	r := result{verdict: verdict}
-	t := d.Test
-	if len(d.Tests) == 1 { // from mqlab.yaml
-		t = &d.Tests[0]
+	tests := d.Tests // from mqlab.yaml, or for several kinds of message
+	if d.Test != nil {
+		tests = []report.Test{*d.Test}
 	}
-	if t != nil {
-		r.conditions, r.starts, r.defects = t.Conditions, t.Starts, defectsOf(d, t.Name)
-		r.reasons = reasonsOf(d, t)
-		if t.Outcome == assert.Held && verdict != tooSlow { // the exit code of PASSED depends on the flags
-			r.verdict = report.Passing(t.Partial || t.Dry)
-		}
+	held, partial := len(tests) > 0, false
+	for _, t := range tests {
+		r.conditions, r.starts = append(r.conditions, t.Conditions...), r.starts+t.Starts
+		r.defects, r.reasons = append(r.defects, defectsOf(d, t.Name)...), append(r.reasons, reasonsOf(d, &t)...)
+		held, partial = held && t.Outcome == assert.Held, partial || t.Partial || t.Dry
+	}
+	if held && verdict != tooSlow { // the exit code of PASSED depends on the flags
+		r.verdict = report.Passing(partial)
 	}
 	for _, run := range d.Runs {
 		if run.Report == nil || run.Report.Finding == nil {
@@ -95,7 +97,7 @@ func resultOf(verdict string, d *report.Document) result {
 			r.faults++
 		}
 		// A lab reports only its gravest finding. A lab that aims at later and later moments must miss the last.
-		if d.Test == nil && f.Outcome == evidence.NotReached {
+		if tests == nil && f.Outcome == evidence.NotReached {
 			r.verdict = safe
 		}
 		if f.Fails() {

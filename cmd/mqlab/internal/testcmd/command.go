@@ -3,6 +3,7 @@ package testcmd
 import (
 	"cmp"
 	"context"
+	"io"
 	"slices"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/internal/dotenv"
+	"github.com/mqlab/mqlab/report"
 )
 
 func (a *Tester) testCommand() *cobra.Command {
@@ -30,7 +32,7 @@ func (a *Tester) testCommand() *cobra.Command {
 		}
 		a.Judges, f.command, f.began = true, command, time.Now()
 		defer a.KeepTalking()()
-		single := len(command) > 0 || slices.ContainsFunc([]string{"queue", "topic", "message", "sample", "request", "probe", "compose", "image"}, c.Flags().Changed)
+		single := len(command) > 0 || slices.ContainsFunc([]string{"queue", "topic", "message", "sample", "messages-from", "request", "probe", "compose", "image"}, c.Flags().Changed)
 		switch err := cmp.Or(a.Claim(s.reports), a.ClaimPage(f.report), dotenv.Check()); {
 		case err != nil:
 			return err
@@ -59,30 +61,31 @@ func (a *Tester) test(ctx context.Context, f *testFlags, flags *pflag.FlagSet, r
 	if len(f.command) == 0 && f.compose+f.image == "" {
 		return exit.Usagef("put the program to test after --, as in -- python3 consumer.py (see `mqlab test --help`)")
 	}
-	if len(f.command) == 1 && flags.ArgsLenAtDash() < 0 && f.message+f.send+f.request+f.sample == "" && IsConfig(ConfigFile) {
+	if len(f.command) == 1 && flags.ArgsLenAtDash() < 0 && f.message+f.send+f.request+f.sample+f.messagesFrom == "" && IsConfig(ConfigFile) {
 		return exit.Usagef("test requires --message, --send or --request; for a test of %s, write --name %s", ConfigFile, f.command[0])
 	}
-	defer a.stopSearched()
-	f.runsNext = true
-	if err := a.prepare(ctx, f, flags); err != nil {
+	if err := f.misplacedHazard(); err != nil {
 		return err
 	}
-	d, err := a.runTest(ctx, f, a.Page(r))
+	d, err := a.learnAndRun(ctx, f, flags, a.Page(r))
 	if err != nil {
 		return err
 	}
 	return a.Finish(d, r)
 }
 
-// prepare learns the missing flags of a test on the command line, and checks all flags.
-func (a *Tester) prepare(ctx context.Context, f *testFlags, flags *pflag.FlagSet) error {
-	if err := f.misplacedHazard(); err != nil {
-		return err
-	}
+// learnAndRun learns what the flags of a test leave open, checks them all, and runs the test.
+func (a *Tester) learnAndRun(ctx context.Context, f *testFlags, flags *pflag.FlagSet, out io.Writer) (*report.Document, error) {
+	defer a.stopSearched()
+	f.runsNext = true
 	if err := a.learn(ctx, f, flags); err != nil {
-		return err
+		return nil, err
 	}
-	return f.complete()
+	tests, err := f.tests()
+	if err != nil {
+		return nil, err
+	}
+	return a.runWhole(ctx, tests, out)
 }
 
 // testExitHelp describes the exit codes in the words of a test.

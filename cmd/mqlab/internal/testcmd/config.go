@@ -119,10 +119,16 @@ func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) (
 	f.DryByFile = f.Dry && !given.Changed("dry")
 	err := cmp.Or(f.readSamples(), f.choose()) // the file decides on the product
 	given.Visit(func(flag *pflag.Flag) { err = errors.Join(err, override(flags.Lookup(flag.Name), flag)) })
-	if err == nil {
-		err = f.complete()
+	switch {
+	case err != nil:
+		return f, err
+	case !f.needsSurvey():
+		return f, f.complete()
 	}
-	return f, err
+	f.driver = nil // the survey may find another
+	standIn, err := f.standIn()
+	standIn.unsurveyed = &unsurveyed{f, flags}
+	return standIn, err
 }
 
 // take reads a key of a test, and adds its mistakes to wrong.
@@ -188,13 +194,13 @@ func override(own, given *pflag.Flag) error {
 	switch {
 	case own == nil:
 		return nil
-	case slices.Contains([]string{"report", "accept", "sample"}, own.Name):
+	case slices.Contains([]string{"report", "accept", "sample", "messages-from"}, own.Name):
 		return fmt.Errorf("--%s belongs to a single test: put it into the file", own.Name)
 	case !repeats:
 		return own.Value.Set(given.Value.String())
 	}
 	ours := own.Value.(pflag.SliceValue)
-	if slices.Contains([]string{"env", "header"}, own.Name) {
+	if slices.Contains([]string{"env", "header", "exclude"}, own.Name) {
 		return ours.Replace(append(ours.GetSlice(), list.GetSlice()...))
 	}
 	return ours.Replace(list.GetSlice())

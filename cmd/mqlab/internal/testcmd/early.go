@@ -6,25 +6,38 @@ import (
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/internal/message"
 )
 
-// checkEarly refuses bad flags before the program is started to find its queue or topic. It runs all checks of a test
-// on a copy with a made-up source.
+// checkEarly refuses bad flags before the program is started to find its queue or topic.
 func (f *testFlags) checkEarly() error {
-	const madeUp = "source"
+	_, err := f.standIn()
+	return err
+}
+
+// madeUp is the queue or topic of a stand-in.
+const madeUp = "source"
+
+// standIn returns a copy of a test that has passed all checks. What is still to be found is made up.
+func (f *testFlags) standIn() (*testFlags, error) {
 	trial := *f
-	trial.driver, trial.group = f.possibleProduct(), ""
-	switch {
-	case !readsQueue(trial.driver):
-		trial.topic = madeUp // each product has its own rules for a name
-	case f.topic == "":
-		trial.queue = madeUp
-	default: // complete says that the product has no topic
-		trial.driver = nil
+	if f.messagesFrom != "" {
+		trial.recorded.Messages = []message.Sample{{}}
+	}
+	if hasSource := f.queue+f.topic != "" && !f.lacksGroup(); !hasSource {
+		trial.driver, trial.group = f.possibleProduct(), ""
+		switch {
+		case !readsQueue(trial.driver):
+			trial.topic = madeUp // each product has its own rules for a name
+		case f.topic == "":
+			trial.queue = madeUp
+		default: // complete says that the product has no topic
+			trial.driver = nil
+		}
 	}
 	err := trial.complete()
 	f.bodies = trial.bodies
-	return err
+	return &trial, err
 }
 
 // possibleProduct returns the product that the user has chosen, or else the first that supports the flags.

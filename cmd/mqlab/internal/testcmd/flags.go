@@ -32,8 +32,9 @@ type testFlags struct {
 	driver                      brokers.Driver
 	queue, topic, group         string
 	message, send, key          string
-	sample                      string
-	recorded                    samples.File // the content of --sample, once it is read
+	sample, messagesFrom        string
+	recorded                    samples.File     // the content of --sample, once it is read
+	earlier                     []message.Sample // see scenario.Test
 	route                       message.Route
 	next                        nextFlag
 	seed, replace               string
@@ -53,6 +54,13 @@ type testFlags struct {
 	runsNext bool              // the test follows the search for its queue
 	bodies   map[string]string // the files of --message and --next, once they are read
 
+	kinds []kind // nil without a survey of the samples
+	// unsurveyed is set for the stand-in of a test in the configuration file.
+	unsurveyed  *unsurveyed
+	untested    []string // see history.Setup
+	wholeReport string   // the file of --report, if this part of the test has its own
+	about       string   // says which part of a whole test this is
+
 	name string
 	file string // the configuration file, if any
 	line int
@@ -71,8 +79,10 @@ func (f *testFlags) flags() *pflag.FlagSet {
 	s.StringVar(&f.queue, "queue", "", "`QUEUE` that the program reads")
 	s.StringVar(&f.topic, "topic", "", "`TOPIC` that the program reads, instead of --queue")
 	s.StringVar(&f.group, "group", "", "consumer `GROUP` or subscription that the program uses for --topic")
-	s.StringVar(&f.message, "message", "", "message `BODY`, or @FILE; {n} is replaced by a unique number, {uuid} by a UUID with that number")
+	s.StringVar(&f.message, "message", "", "message `BODY`, or @FILE; {n} is replaced by a unique number, {uuid} by a UUID with that number, {now} by the time")
 	s.StringVar(&f.sample, "sample", "", "instead of --message: send the real messages in `FILE`, from mqlab record, kcat -J or RabbitMQ's \"Get messages\"")
+	s.StringVar(&f.messagesFrom, "messages-from", "", "instead of --message: run `COMMAND` in the sandbox, such as a producer or a demo script, and send what it publishes")
+	s.StringArrayVar(&f.Exclude, "exclude", nil, "the program also reads the queue or topic `NAME`, which needs no message for SAFE; * matches any text")
 	s.Var(&f.next, "next", "`BODY` of a later message with the same number, such as the refund of a payment; if a command sends the first message, give a command; repeatable")
 	s.StringVar(&f.replace, "replace", "", "put the number into `TEXT` of a real message, and keep the length; for Avro and Protobuf")
 	s.StringVar(&f.key, "key", "", "message `KEY`, which may contain {n} (default: the word in --message that contains {n})")
@@ -167,12 +177,14 @@ func (f *testFlags) validateParts() error {
 		return exit.Usagef("--group requires --topic")
 	case f.retry && f.request == "" && f.next == nil:
 		return exit.Usagef("--retry requires --request")
-	case f.message+f.send+f.request+f.sample == "":
+	case f.message+f.send+f.request+f.sample+f.messagesFrom == "":
 		return exit.Usagef("test requires --message, --send or --request" + see)
 	case f.queue+f.topic+f.request == "" && !f.jobs():
 		return exit.Usagef("test requires --queue or --topic, or --send with --server for a job queue" + see)
 	case slices.Contains(f.probes, ""): // perhaps an unset variable
 		return exit.Usagef("--probe is empty" + see)
+	case slices.Contains(f.Exclude, ""):
+		return exit.Usagef("--exclude is empty" + see)
 	case slices.Contains(f.create, "") && f.queue+f.topic != "":
 		return exit.Usagef("--create is empty" + see)
 	}
@@ -293,8 +305,7 @@ func (f *testFlags) scenario(probes []string) scenario.Scenario {
 	if len(probes) > 1 { // or else a saved lab would show an empty list
 		sc.Test.MoreProbes = probes[1:]
 	}
-	sc.Test.Samples, _ = f.chosenSamples()
-	sc.Test.Producer = f.recorded.Producer
+	sc.Test.Samples, sc.Test.Earlier, sc.Test.Producer = f.chosenSamples(), f.earlier, f.recorded.Producer
 	sc.SetMessage(f.message)
 	sc.Destination.Queue, sc.Destination.Topic = f.queue, f.topic
 	return sc

@@ -50,14 +50,16 @@ func (a *Tester) initCommand() *cobra.Command {
 			if len(f.probes) == 0 && f.defaultProbe() == scenario.ProbeMock { // a mock alone would make it the only probe
 				f.probes, flags.Lookup("probe").Changed = []string{string(scenario.ProbeMock), string(scenario.ProbeState)}, true
 			}
-			checked := f // complete reads the message's file, and fills in defaults
-			if err := checked.complete(); err != nil {
+			tests, err := f.tests()
+			if err != nil {
 				return err
 			}
-			if err := a.ignoreLogs(ctx, checked, flags); err != nil {
+			if f.driver, f.probes, f.name = tests[0].driver, tests[0].probes, tests[0].name; len(tests) > 1 {
+				f.name = "service"
+			}
+			if err := a.ignoreLogs(ctx, tests, flags); err != nil {
 				return err
 			}
-			f.driver, f.probes = checked.driver, checked.probes
 			if err := f.referToSecrets(); err != nil {
 				a.Say("%s holds no secrets; before you run the test, %v", ConfigFile, err)
 			}
@@ -78,7 +80,7 @@ func (a *Tester) initCommand() *cobra.Command {
 
 // entry returns a test as a part of the configuration file.
 func (f *testFlags) entry(flags *pflag.FlagSet) string {
-	text := fmt.Sprintf("  %s:\n", f.defaultName())
+	text := fmt.Sprintf("  %s:\n", f.name)
 	add := func(key string, value any) { text += fmt.Sprintf("    %s: %s\n", key, source.Flow(value)) }
 	flags.VisitAll(func(flag *pflag.Flag) {
 		switch list, repeats := flag.Value.(pflag.SliceValue); {

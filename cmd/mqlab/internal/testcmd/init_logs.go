@@ -13,12 +13,12 @@ import (
 )
 
 // ignoreLogs adds the log files of a program to --ignore. mqlab cannot tell a log from a file of records, so the user gets
-// to see each name in the file. checked is the completed test.
-func (a *Tester) ignoreLogs(ctx context.Context, checked testFlags, flags *pflag.FlagSet) error {
-	if len(checked.reach) > 0 { // init must send nothing to a real server
+// to see each name in the file. tests has one for each kind of message.
+func (a *Tester) ignoreLogs(ctx context.Context, tests []*testFlags, flags *pflag.FlagSet) error {
+	if len(tests[0].reach) > 0 { // init must send nothing to a real server
 		return nil
 	}
-	logs, err := a.findLogs(ctx, checked)
+	logs, err := a.findLogs(ctx, tests)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -35,18 +35,22 @@ func (a *Tester) ignoreLogs(ctx context.Context, checked testFlags, flags *pflag
 }
 
 // findLogs returns the files that are named like logs, and that get lines for the messages of a dry run.
-func (a *Tester) findLogs(ctx context.Context, f testFlags) (logs []string, err error) {
-	if f.runs, err = os.MkdirTemp("", "mqlab-init-"); err != nil {
+func (a *Tester) findLogs(ctx context.Context, tests []*testFlags) ([]string, error) {
+	runs, err := os.MkdirTemp("", "mqlab-init-")
+	if err != nil {
 		return nil, fmt.Errorf("create a folder for the dry run: %w", err)
 	}
-	defer os.RemoveAll(f.runs) //nolint:errcheck // it is a temporary folder
-	a.forInit, f.Dry, f.noLines, f.report = true, true, true, ""
-	d, err := a.runTest(ctx, &f, io.Discard)
+	defer os.RemoveAll(runs) //nolint:errcheck // it is a temporary folder
+	a.forInit = true
+	for _, f := range tests {
+		f.runs, f.Dry, f.noLines, f.report = runs, true, true, ""
+	}
+	d, err := a.runWhole(ctx, tests, io.Discard)
 	if err != nil {
 		return nil, err
 	}
 	if d.Exit != exit.Held {
-		return nil, errors.New(d.Test.Verdict())
+		return nil, errors.New(d.Verdict())
 	}
-	return d.Test.Logs, nil
+	return d.Logs(), nil
 }

@@ -44,10 +44,11 @@ func (a *Tester) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) 
 	l := &learner{Tester: a, test: f, flags: flags}
 	hasSource, hasMessage := f.queue+f.topic+f.request != "" || f.jobs(), (f.message+f.sample == "") != (f.send == "")
 	canStart := f.compose+f.image != "" || len(f.command) > 0
-	if incomplete := !hasSource || f.lacksGroup(); incomplete && hasMessage && canStart {
+	lacksSource := (!hasSource || f.lacksGroup()) && hasMessage
+	if canStart && (lacksSource || f.needsSurvey()) {
 		err = l.findSource(ctx)
 	}
-	if err == nil && l.added != nil {
+	if err == nil && l.added != nil && f.file == "" {
 		a.Say("the whole command: %s", l.command(nil))
 	}
 	return err
@@ -65,7 +66,6 @@ func (l *learner) remark(r Remark) {
 		return
 	}
 	l.noteSandbox(line)
-	l.surveyed.Store(line, true)
 }
 
 // set adds flags with their values.
@@ -91,6 +91,9 @@ func (l *learner) sketch() *scenario.Lab {
 	test := &scenario.Test{Command: f.command, Env: f.env, Servers: f.servers, Setup: f.setup, Mocks: f.mocks, Create: f.create}
 	test.Copies, test.Reach, test.MoreProbes, test.Events, test.Invariants = f.copies, f.reach, f.probes, f.events, f.invariants
 	test.Compose, test.ComposeFile, test.Image = f.compose, f.composeFile, f.image
+	if f.needsSurvey() {
+		test.Samples, test.Producer, test.Route, test.Ignore = f.surveyedSamples(), f.producer(), f.route, f.ignore
+	}
 	return &scenario.Lab{Scenario: scenario.Scenario{Test: test, Seed: f.seed}}
 }
 
@@ -102,7 +105,7 @@ func (l *learner) findSource(ctx context.Context) error {
 	l.Status("looking for the program's queue or topic")
 	var r searchResult
 	err := l.withSearch(ctx, func(ctx context.Context, s search) (err error) {
-		if s.Test.InContainer() {
+		if s.Surveys, s.Tested = l.test.needsSurvey(), l.test.queue+l.test.topic; s.Test.InContainer() {
 			r, err = l.searchInContainer(ctx, s)
 		} else {
 			if l.test.runsNext {
@@ -120,7 +123,7 @@ func (l *learner) findSource(ctx context.Context) error {
 		l.Say("For the worker of a job queue, add --server, as in --server redis.")
 	}
 	if err != nil {
-		return exit.EnvironmentError(l.filter().HideError(fmt.Errorf("find the program's queue or topic: %w", err)))
+		return exit.EnvironmentError(l.filter().HideError(fmt.Errorf("%s: %w", l.test.goalOfSearch(), err)))
 	}
 	d, _ := products.Registry().Driver(r.Product) // the search has used it
 	if !l.test.names(d) && d != defaultFor(d) {
@@ -128,7 +131,17 @@ func (l *learner) findSource(ctx context.Context) error {
 			return err
 		}
 	}
+	if l.test.needsSurvey() {
+		return l.takeKinds(d, r)
+	}
 	return l.choose(d, r.found())
+}
+
+func (f *testFlags) goalOfSearch() string {
+	if f.needsSurvey() {
+		return "find the kinds of message"
+	}
+	return "find the program's queue or topic"
 }
 
 // choose sets the flags for the program's only subscription, or prints a command for each.
@@ -138,10 +151,8 @@ func (l *learner) choose(d brokers.Driver, found discover.Found) error {
 		if l.test.topic != "" {
 			flags = flags[2:] // the command has --topic already
 		}
-		for _, name := range found.Created {
-			if name != s.To && !slices.Contains(l.test.create, name) {
-				flags = append(flags, "--create", name)
-			}
+		for _, name := range l.test.toCreate(found, s) {
+			flags = append(flags, "--create", name)
 		}
 		return flags
 	}
@@ -169,6 +180,11 @@ func (l *learner) choose(d brokers.Driver, found discover.Found) error {
 		return exit.Usagef("name the group to test with --group")
 	}
 	return exit.Usagef("name the queue or topic to test")
+}
+
+// toCreate returns the further queues or topics that the test of a subscription must create.
+func (f *testFlags) toCreate(found discover.Found, s wire.Subscription) []string {
+	return slices.DeleteFunc(slices.Clone(found.Created), func(name string) bool { return name == s.To || slices.Contains(f.create, name) })
 }
 
 // defaultFor returns the product that a test gets which names only its kind of destination.

@@ -24,7 +24,9 @@ func (f *testFlags) bindRoute(s *pflag.FlagSet) {
 }
 
 // seeksRoute reports whether the route is still to be chosen.
-func (f *testFlags) seeksRoute() bool { return f.send+f.sample == "" && f.route == message.Route{} }
+func (f *testFlags) seeksRoute() bool {
+	return f.send+f.sample+f.messagesFrom == "" && f.route == message.Route{}
+}
 
 // addressed returns the subscriptions to which the test's route leads, or all if it names none of them.
 func (f *testFlags) addressed(found discover.Found) []wire.Subscription {
@@ -38,7 +40,7 @@ func (f *testFlags) addressed(found discover.Found) []wire.Subscription {
 		})
 	}
 	given := f.route
-	if chosen, _ := f.chosenSamples(); chosen != nil {
+	if chosen := f.chosenSamples(); chosen != nil {
 		given = given.Or(chosen[0].Route)
 	}
 	keepRoutes(func(r message.Route) bool { return r.Exchange != "" && r.Exchange == given.Exchange })

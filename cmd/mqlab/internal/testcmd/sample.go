@@ -1,7 +1,7 @@
 package testcmd
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,18 +12,21 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/samples"
 	"github.com/mqlab/mqlab/internal/message"
-	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/report/secret"
 	"github.com/mqlab/mqlab/scenario"
-	"github.com/mqlab/mqlab/scenario/source"
 )
 
 // readSamples reads the file of --sample only once, because it may be a pipe.
 func (f *testFlags) readSamples() (err error) {
-	if f.sample == "" || f.recorded.Messages != nil {
+	isWritten := f.message+f.send+f.request+f.replace+f.key != "" || len(f.headers)+len(f.next) > 0
+	switch {
+	case f.messagesFrom != "" && (isWritten || f.sample != ""):
+		return exit.Usagef("--messages-from cannot be combined with --sample, --message, --send, --request, --next, --replace, --key or --header")
+	case f.messagesFrom != "" && len(f.reach) > 0:
+		return exit.Usagef("--messages-from cannot be combined with --reach, because each run would send the same messages to that server")
+	case f.sample == "", f.recorded.Messages != nil:
 		return nil
-	}
-	if f.message+f.send+f.request+f.replace+f.key != "" || len(f.headers)+len(f.next) > 0 {
+	case isWritten:
 		return exit.Usagef("--sample cannot be combined with --message, --send, --request, --next, --replace, --key or --header; edit the file instead")
 	}
 	if f.recorded, err = samples.Read(f.sample); err != nil {
@@ -76,41 +79,64 @@ func (f *testFlags) recordedOn(d brokers.Driver) bool {
 	return f.recorded.Broker == d.Name() && !slices.ContainsFunc(products.Drivers(), f.names)
 }
 
-// chosenSamples returns the samples that the test sends, and a sentence for each kind that it leaves out. The faults are
-// planned from a single path, so all samples must take the same way.
-func (f *testFlags) chosenSamples() (chosen []message.Sample, leftOut []string) {
-	fit := narrow(f.recorded.Messages, func(s message.Sample) bool { return s.To != "" && s.To == f.queue+f.topic })
-	fit = narrow(fit, func(s message.Sample) bool { return f.route.Or(s.Route) == s.Route })
-	bodies, ways := map[string]bool{}, map[string]bool{}
-	for _, s := range fit {
-		way, body := wayOf(s), string(s.RawBody())
-		switch {
-		case way == wayOf(fit[0]) && (body == "" || !bodies[body]):
-			chosen, bodies[body] = append(chosen, s), true
-		case ways[way]:
-		case way == wayOf(fit[0]):
-			leftOut, ways[way] = append(leftOut, "those that repeat an earlier body"), true
-		default:
-			leftOut, ways[way] = append(leftOut, fmt.Sprintf("those for %s, which need a test of their own", cmp.Or(source.Shell(s.Flags()...), s.To))), true
-		}
+// chosenSamples returns the samples that a test sends. Its faults are planned from a single path, so without a survey
+// the samples must all take the way of the first.
+func (f *testFlags) chosenSamples() []message.Sample {
+	if f.kinds != nil {
+		return f.recorded.Messages
 	}
-	return chosen, leftOut
+	fit := narrow(f.surveyedSamples(), func(s message.Sample) bool { return s.To != "" && s.To == f.queue+f.topic })
+	return narrow(fit, func(s message.Sample) bool { return scenario.WayOf(s) == scenario.WayOf(fit[0]) })
 }
 
-// wayOf is the same for routing keys that differ only in an ID.
-func wayOf(s message.Sample) string {
-	return source.Shell(s.To, s.Exchange, moment.General(s.RoutingKey), s.Tag)
+// surveyedSamples returns the samples that differ from each other, and that fit the route of the flags.
+func (f *testFlags) surveyedSamples() []message.Sample {
+	return withoutRepetitions(narrow(f.recorded.Messages, func(s message.Sample) bool { return f.route.Or(s.Route) == s.Route }))
 }
 
-// noteSamples says which samples the test leaves out.
+// withoutRepetitions leaves out each sample that repeats a body on the same way, because mqlab knows a sample by its body.
+func withoutRepetitions(all []message.Sample) []message.Sample {
+	type sent struct {
+		way  [4]string
+		body string
+	}
+	seen := map[sent]bool{}
+	return slices.DeleteFunc(slices.Clone(all), func(s message.Sample) bool {
+		this := sent{scenario.WayOf(s), string(s.RawBody())}
+		repeats := seen[this] && this.body != ""
+		seen[this] = true
+		return repeats
+	})
+}
+
+// noteSamples says if a test without a survey leaves samples out.
 func (a *Tester) noteSamples(f *testFlags) {
-	chosen, leftOut := f.chosenSamples()
-	if len(chosen) < len(f.recorded.Messages) {
-		a.Note("the test uses %d of the %d messages in %s", len(chosen), len(f.recorded.Messages), f.sample)
+	if chosen := f.chosenSamples(); len(chosen) < len(f.recorded.Messages) {
+		a.Note("the test uses %d of the %d messages in %s; the others repeat a body, or take another way", len(chosen), len(f.recorded.Messages), f.sample)
 	}
-	for _, kind := range leftOut {
-		a.Note("  it leaves out %s", kind)
+}
+
+// producer returns the command that publishes the samples, or nil.
+func (f *testFlags) producer() *scenario.SampleProducer {
+	if f.messagesFrom != "" {
+		return &scenario.SampleProducer{Command: []string{"sh", "-c", f.messagesFrom}}
 	}
+	return f.recorded.Producer
+}
+
+// checkProduced explains why the command of --messages-from has brought no samples that a test can use.
+func checkProduced(published []message.Sample, err error) error {
+	const advice = "The command must publish to the broker's usual address and then end, without the service and without servers of its own. " +
+		"If it calls the service, test that call with --request. Otherwise run it outside, save its messages with mqlab record, and use --sample"
+	switch {
+	case err != nil:
+		return fmt.Errorf("--messages-from: %w\n%s", err, advice)
+	case published == nil:
+		return errors.New("--messages-from: the command has published nothing. " + advice)
+	case len(published) > samples.MostMessages, len(samples.File{Messages: published}.Text()) > samples.MostBytes:
+		return fmt.Errorf("--messages-from: the command has published more than %d messages or %d bytes, which is the limit", samples.MostMessages, samples.MostBytes)
+	}
+	return nil
 }
 
 // narrow returns the items that fit, or all if none does.

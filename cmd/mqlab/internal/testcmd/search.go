@@ -14,6 +14,7 @@ import (
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/observe/wire"
 	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/scenario/source"
 	"github.com/mqlab/mqlab/servicetest/discover"
 )
 
@@ -23,6 +24,9 @@ type search struct {
 	Product              string // empty if the program chooses it
 	Login, Message, Seed string
 	Patience             time.Duration
+	// Surveys asks for the way of each sample of Test. Without samples, they come from its producer.
+	Surveys bool
+	Tested  string // the queue or topic that the user has named, if any
 
 	state string
 	open  func(ctx context.Context, product string) (brokers.Control, error)
@@ -37,6 +41,16 @@ type searchResult struct {
 	Subscriptions    []wire.Subscription
 	Routes           [][]message.Route // of each subscription
 	Created          []string
+
+	// These belong to a survey of the samples.
+	Samples  []message.Sample
+	Traces   []discover.Trace
+	Blind    string
+	Produced bool // the producer has written data
+}
+
+func (r searchResult) survey() discover.Survey {
+	return discover.Survey{Found: r.found(), Samples: r.Samples, Traces: r.Traces, Blind: r.Blind}
 }
 
 func (r searchResult) found() discover.Found {
@@ -50,7 +64,13 @@ func (r searchResult) found() discover.Found {
 // subscriptions runs the program until it has subscribed.
 func (s search) subscriptions(ctx context.Context) (r searchResult) {
 	err := s.run(ctx, func(ctx context.Context, p discover.Program, d brokers.Driver, at brokers.Address, protocol wire.Protocol) error {
-		found, err := p.Subscriptions(ctx, d, at, protocol)
+		var found discover.Found
+		var err error
+		if s.Surveys {
+			found, err = s.survey(ctx, p, d, &r)
+		} else {
+			found, err = p.Subscriptions(ctx, d, at, protocol)
+		}
 		r.Product, r.Subscriptions, r.Created = d.Name(), found.Subscriptions, found.Created
 		for _, s := range found.Subscriptions {
 			r.Routes = append(r.Routes, found.Routes[s])
@@ -63,6 +83,29 @@ func (s search) subscriptions(ctx context.Context) (r searchResult) {
 	return r
 }
 
+// survey adds the samples and their traces to a result.
+func (s search) survey(ctx context.Context, p discover.Program, d brokers.Driver, r *searchResult) (_ discover.Found, err error) {
+	if p.Producer != nil {
+		s.note(Remark{OfSandbox: true, Text: "producer  " + source.Shell(p.Producer.Command...)})
+	}
+	switch {
+	case p.Samples == nil:
+		p.Samples, r.Produced, err = p.Produce(ctx, d)
+		if err = checkProduced(p.Samples, err); err == nil {
+			p.Samples = withoutRepetitions(p.Samples)
+		}
+	case p.Producer != nil:
+		r.Produced = true
+		p.Samples, err = p.Reproduce(ctx, d, p.Samples)
+	}
+	if err != nil {
+		return discover.Found{}, err
+	}
+	result, err := p.Survey(ctx, d, s.Tested)
+	r.Samples, r.Traces, r.Blind = result.Samples, result.Traces, result.Blind
+	return result.Found, err
+}
+
 // Note is that of discover.Program.Console.
 func (s search) Note(format string, args ...any) { s.note(Remark{Text: fmt.Sprintf(format, args...)}) }
 
@@ -70,7 +113,7 @@ type surveyRun func(context.Context, discover.Program, brokers.Driver, brokers.A
 
 // run calls use with the program and a private broker.
 func (s search) run(ctx context.Context, use surveyRun) (err error) {
-	p := discover.Program{Test: s.Test, Patience: s.Patience, State: s.state, Message: s.Message, Console: s}
+	p := discover.Program{Test: s.Test, Patience: s.Patience, State: s.state, Message: s.Message, Seed: s.Seed, Console: s}
 	world := &discover.World{Login: s.Login, Seed: s.Seed, Note: func(line string) { s.note(Remark{line, true}) }, Reusable: s.keep != nil}
 	defer func() {
 		if err == nil && world.Reusable {

@@ -22,7 +22,7 @@ func HideSecrets(text string) string { return secret.New(Surroundings()).Hide(te
 // filterOf returns the filter for a test. more holds further arguments or NAME=VALUE texts.
 func filterOf(l *scenario.Lab, more ...string) *secret.Filter {
 	texts := slices.Concat(Surroundings(), more)
-	for _, s := range l.Scenario.Test.Samples {
+	for _, s := range slices.Concat(l.Scenario.Test.Samples, l.Scenario.Test.Earlier) {
 		for _, h := range s.Headers {
 			texts = append(texts, h.Name+"="+h.Value)
 		}

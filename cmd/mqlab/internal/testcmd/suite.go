@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
@@ -33,6 +34,7 @@ func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
 	if given.Changed("name") && len(s.names) == 0 {
 		return nil, exit.Usagef("--name is empty")
 	}
+	excludeOthers(tests)
 	var known []string
 	for _, f := range tests {
 		known = append(known, f.name)
@@ -48,6 +50,47 @@ func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
 	}), nil
 }
 
+// excludeOthers lets each test leave out the subscriptions that another test of the same program feeds.
+func excludeOthers(tests []*testFlags) {
+	for _, f := range tests {
+		for _, other := range tests {
+			if other != f && slices.Equal(f.command, other.command) && f.compose+f.image == other.compose+other.image {
+				f.asRead().Exclude = slices.Concat(f.asRead().Exclude, other.asRead().destinations())
+			}
+		}
+	}
+}
+
+// asRead returns the test for which a stand-in stands, or else the test itself.
+func (f *testFlags) asRead() *testFlags {
+	if f.unsurveyed != nil {
+		return f.unsurveyed.test
+	}
+	return f
+}
+
+// destinations returns the queues and topics that a test is known to feed before it has run.
+func (f *testFlags) destinations() []string {
+	names := []string{f.queue + f.topic}
+	for _, n := range f.next {
+		names = append(names, n.Queue+n.Topic)
+	}
+	for _, s := range f.recorded.Messages {
+		names = append(names, cmp.Or(f.queue+f.topic, s.To))
+	}
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" })
+}
+
+// runSaved runs a test of the configuration file.
+func (a *Tester) runSaved(ctx context.Context, f *testFlags, out io.Writer) (*report.Document, error) {
+	a.said.Clear()
+	f.asRead().began = time.Now()
+	if u := f.unsurveyed; u != nil {
+		return a.learnAndRun(ctx, u.test, u.flags, out)
+	}
+	return a.runWhole(ctx, []*testFlags{f}, out)
+}
+
 // suite runs the tests of a configuration file in order. A test that cannot run does not stop the others.
 func (a *Tester) suite(ctx context.Context, s suiteFlags, given *pflag.FlagSet) error {
 	tests, err := s.selected(given)
@@ -61,20 +104,23 @@ func (a *Tester) suite(ctx context.Context, s suiteFlags, given *pflag.FlagSet) 
 	all.Shard = s.shard
 	for _, f := range tests {
 		fmt.Fprintf(out, "== %s\n", f.name) //nolint:errcheck // a.Out records the error
-		f.began = time.Now()
-		d, err := a.runTest(ctx, f, out)
+		d, err := a.runSaved(ctx, f, out)
 		if err != nil {
 			a.Mention(err)
 			d = a.failure(f, err)
 		}
-		all.Add(d)
+		if all.Add(d); len(tests) == 1 {
+			all.LastLine = d.LastLine
+		}
 		all.Exit = exit.Worst(all.Exit, d.Exit)
 		if ctx.Err() != nil {
 			all.Exit = exit.Interrupted
 			break
 		}
 	}
-	all.Overview(out) //nolint:errcheck // as above
+	if all.LastLine == "" {
+		all.Overview(out) //nolint:errcheck // as above
+	}
 	return a.Finish(all, s.reports)
 }
 

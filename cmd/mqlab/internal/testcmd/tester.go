@@ -26,9 +26,9 @@ type Tester struct {
 	// WritePage writes the file of --report.
 	WritePage func(t *testreport.Test, file string) error
 
-	surveyed sync.Map  // the lines about the sandbox that the search for the queue has printed
-	found    *searched // nil without such a search
-	forInit  bool      // the user has not asked for the dry run
+	said    sync.Map  // the lines about the sandbox that the present test has printed
+	found   *searched // nil without such a search
+	forInit bool      // the user has not asked for the dry run
 }
 
 // Commands returns the commands of this package.

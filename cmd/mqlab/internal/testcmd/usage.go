@@ -14,7 +14,7 @@ type flagGroup struct{ title, names string }
 // firstFlags lists what a first test may need.
 func firstFlags() []flagGroup {
 	return []flagGroup{
-		{"The message", "message sample header request send queue topic group"},
+		{"The message", "message sample messages-from header request send queue topic group"},
 		{"The program's world", "env copy setup mock server broker"},
 		{"The test", "dry fail-fast budget strict ignore timeout verbose report"},
 	}
@@ -23,8 +23,8 @@ func firstFlags() []flagGroup {
 // allFlags lists each flag of test.
 func allFlags() []flagGroup {
 	return []flagGroup{
-		{"Messages and requests", "message sample request send next key header replace seed retry"},
-		{"Their destination", "queue topic group exchange routing-key tag create partitions"},
+		{"Messages and requests", "message sample messages-from request send next key header replace seed retry"},
+		{"Their destination", "queue topic group exchange routing-key tag create partitions exclude"},
 		{"The program and its servers", "broker env server copy setup mock reach disposable compose compose-file image login"},
 		{"What to check", "probe invariant event ordered idempotency-key ignore ignore-events"},
 		{"Your deployment", "assume instances stop stop-signal stop-grace"},

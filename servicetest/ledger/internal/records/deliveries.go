@@ -21,6 +21,9 @@ import (
 func (r Recorder) Subscribed(sub wire.Subscription) {
 	r.By.Subscriptions++
 	r.Contact.Reads[sub.To] = true
+	if !sub.Implicit && !sub.Groupless && !sub.IsPrivate() {
+		r.Contact.Handlers[sub.To] = true
+	}
 	if sub.By != "" {
 		r.Contact.Groups[wire.Subscription{To: sub.To, By: sub.By}] = true
 	}
@@ -51,7 +54,7 @@ func (r Recorder) SubscribedToSource(sub wire.Subscription) {
 
 // Delivered notes a delivery on a connection, which ends with ctx. tested is false for the program's other queues.
 func (r Recorder) Delivered(ctx context.Context, d *wire.Delivery, numbers []string, tested bool) {
-	r.delivered[sha256.Sum256(d.Body)] = true
+	r.delivered[sha256.Sum256(d.Body)], r.Contact.Fed[d.From] = true, true
 	if traffic.HasPosition(d) {
 		r.Contact.Offsets[d.At.Partition] = d.At.Offset
 	} else if numbers != nil {

@@ -64,7 +64,10 @@ type Config struct {
 // New returns empty records, which lock guards.
 func New(c *Config, matcher *probe.Matcher, lock sync.Locker) *Records {
 	r := &Records{
-		Contact:   traffic.Contact{Offsets: map[wire.Partition]int64{}, Reads: map[string]bool{}, Groups: map[wire.Subscription]bool{}},
+		Contact: traffic.Contact{
+			Offsets: map[wire.Partition]int64{}, Groups: map[wire.Subscription]bool{},
+			Reads: map[string]bool{}, Handlers: map[string]bool{}, Fed: map[string]bool{},
+		},
 		Queue:     jobs.NewQueue(),
 		Matcher:   matcher,
 		messages:  messages{},

@@ -17,6 +17,8 @@ type Contact struct {
 	OtherGroup   string                     // another group in which it reads the tested topic
 	Reads        map[string]bool            // all queues and topics that the program has subscribed to
 	Groups       map[wire.Subscription]bool // the same with their groups; only To and By are set
+	Handlers     map[string]bool            // the subscriptions that are meant for work
+	Fed          map[string]bool            // the queues and topics that have delivered anything
 	Transacts    bool                       // the program publishes and acknowledges in one transaction
 	Publisher    bool                       // the program has prepared to publish
 	Published    bool                       // and has done so

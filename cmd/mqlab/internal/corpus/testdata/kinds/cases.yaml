@@ -1,0 +1,29 @@
+# Services with several handlers.
+prepare: |
+  demo() { rabbitmq --messages-from "python shop_demo.py $1" "${@:2}"; }
+cases:
+  event-types:
+    why: Of three types of event in one queue, only the first has a duplicate check.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'event_types.py:32', also: [total-repeated]}
+    run: BUG=1 demo 'events 3' -- python event_types.py
+  event-types-fixed:
+    why: Each type has its duplicate check in its transaction.
+    truth: {verdict: SAFE}
+    run: demo 'events 14' -- python event_types.py
+  deletion-in-two-commits:
+    why: A crash between the two commits of a deletion leaves the search entry. Only a product that was created can be deleted.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'products.py:29'}
+    run: BUG=1 demo 'products 3' --fail-fast -- python products.py
+  life-cycle-leaves-nothing:
+    why: The same deletion, as the end of a life cycle.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'products.py:29'}
+    run: |
+      cat >mqlab.yaml <<'END'
+      tests:
+        products:
+          queue: created
+          message: '{"id": "product-{n}", "price": 100, "at": "{now}"}'
+          next: [{queue: deleted, message: '{"id": "product-{n}"}'}]
+          command: [python, products.py]
+      END
+      BUG=1 rabbitmq --fail-fast

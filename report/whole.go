@@ -1,0 +1,102 @@
+package report
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/scenario/source"
+)
+
+// Tried counts the faults that have struck.
+func (t *Test) Tried() (faults int) {
+	for _, h := range t.Hazards {
+		faults += h.Tried
+	}
+	return faults
+}
+
+// Verdict returns the last line of a single test, or of several kinds of message.
+func (d *Document) Verdict() string {
+	if d.Test != nil {
+		return d.Test.Verdict()
+	}
+	return d.LastLine
+}
+
+// Logs returns Test.Logs of all tests.
+func (d *Document) Logs() (logs []string) {
+	for _, t := range d.tests() {
+		logs = append(logs, t.Logs...)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(logs)))
+}
+
+// Brief names a defect in a few words, as in "LOST at app.py:12".
+func (d Defect) Brief() string {
+	if d.Place == nil {
+		return d.Word() + ": " + d.Title
+	}
+	return d.Word() + " at " + ShortPlace(d.Place)
+}
+
+// Conclude gives the tests of one service their common verdict, and writes it below a line for each test and each defect.
+// planned also counts the tests that have not run.
+func (d *Document) Conclude(w io.Writer, planned int) error {
+	lines := []string{""}
+	for _, t := range d.Tests {
+		lines = append(lines, t.Name+": "+t.Verdict())
+	}
+	var defects []Defect
+	for _, t := range d.Tests {
+		earlier := len(defects) // the kinds may share the code that has a mistake
+		for _, found := range d.Defects(t.Name) {
+			isKnown := func(o Defect) bool { return o.Brief() == found.Brief() && o.Advice == found.Advice }
+			if found.Fails() && !slices.ContainsFunc(defects[:earlier], isKnown) {
+				defects = append(defects, found)
+				lines = append(lines, strings.Join(slices.DeleteFunc([]string{found.Word(), t.Name, ShortPlace(found.Place), found.Title}, isEmpty), "  "))
+			}
+		}
+	}
+	d.LastLine = verdictOf(d.Tests, len(defects), planned)
+	for _, line := range append(lines, d.LastLine) {
+		if _, err := fmt.Fprintln(w, source.Printable(line, ' ')); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func isEmpty(text string) bool { return text == "" }
+
+func verdictOf(tests []Test, defects, planned int) string {
+	count, faults, partial := map[assert.Outcome]int{}, 0, len(tests) < planned
+	var conditions []string
+	for _, t := range tests {
+		count[t.Outcome]++
+		faults, partial, conditions = faults+t.Tried(), partial || t.Partial, append(conditions, t.Conditions...)
+	}
+	kinds := fmt.Sprintf("%d kinds of message", planned)
+	switch held := count[assert.Held]; {
+	case count[assert.Violated] > 0:
+		return fmt.Sprintf("NOT SAFE: %s in %d of %s", counted(defects, "defect"), count[assert.Violated], kinds)
+	case held < len(tests):
+		return fmt.Sprintf("INCONCLUSIVE: %d of %s have no verdict", planned-held, kinds)
+	case tests[0].Dry:
+		return "The baseline run worked for " + kinds + "; no fault was tried."
+	}
+	line := fmt.Sprintf("%s: %s found no defect in %s", Passing(partial), counted(faults, "fault"), kinds)
+	if conditions = slices.Compact(slices.Sorted(slices.Values(conditions))); conditions != nil {
+		line += "; " + counted(len(conditions), "condition")
+	}
+	return line
+}
+
+func counted(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}

@@ -1,0 +1,25 @@
+package report
+
+import (
+	"testing"
+
+	"github.com/mqlab/mqlab/assert"
+)
+
+func TestSeveralKindsAreSafeOnlyIfEachIs(t *testing.T) {
+	t.Parallel()
+	safe := Test{Outcome: assert.Held, Hazards: []Hazard{{Tried: 5}}}
+	for want, tests := range map[string][]Test{
+		"SAFE: 10 faults found no defect in 2 kinds of message":  {safe, safe},
+		"PASSED: 5 faults found no defect in 2 kinds of message": {safe, {Outcome: assert.Held, Partial: true}},
+		"INCONCLUSIVE: 1 of 2 kinds of message have no verdict":  {safe, {Outcome: Failed}},
+		"NOT SAFE: 1 defect in 1 of 2 kinds of message":          {{Outcome: assert.Inconclusive}, {Outcome: assert.Violated}},
+	} {
+		if got := verdictOf(tests, 1, 2); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	if got := verdictOf([]Test{safe}, 0, 2); got[:6] != "PASSED" {
+		t.Errorf("without the second kind, got %q", got)
+	}
+}

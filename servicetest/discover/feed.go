@@ -1,0 +1,201 @@
+package discover
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/mqlab/mqlab/brokers"
+	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/sandbox/store"
+	"github.com/mqlab/mqlab/scenario"
+	"github.com/mqlab/mqlab/servicetest/history"
+	"github.com/mqlab/mqlab/servicetest/sources"
+)
+
+// This file gives a program its samples one at a time, in real time and without any fault.
+
+// The silences after which a program is done with a sample.
+const (
+	afterAck     = 50 * time.Millisecond
+	afterHalf    = 300 * time.Millisecond // it has either acknowledged the sample or changed something
+	undelivered  = 2 * time.Second
+	longestWait  = 20 * time.Second // for a batch that a timer ends, or for the partitions of a group
+	shiftedStart = 370 * time.Millisecond
+)
+
+// Survey is the result of Program.Survey.
+type Survey struct {
+	Found
+	Samples []message.Sample // with the IDs that their producer has given them this time
+	Traces  []Trace          // of each sample
+	// Blind says why the traces show no work, or is empty.
+	Blind string
+}
+
+// Survey shows which way each sample takes through the program. tested is the queue or topic that the user has named, if any.
+// The sandbox must have a broker.
+func (p Program) Survey(ctx context.Context, d brokers.Driver, tested string) (s Survey, err error) {
+	saved, err := p.box.Save(ctx)
+	if err != nil {
+		return s, err
+	}
+	defer func() { err = errors.Join(err, saved.Close()) }()
+	f := feeding{Program: p, driver: d, tested: tested, looks: true}
+	if s, err = f.all(ctx); err != nil || s.Blind != "" || !pathsDiffer(s.Traces) {
+		return s, err
+	}
+	// A timer may have written while a sample was handled. It is unlikely to meet the same sample again.
+	if err := p.box.Restore(ctx, saved); err != nil {
+		return s, err
+	}
+	f.pause = shiftedStart
+	again, err := f.all(ctx)
+	if err != nil || again.Blind != "" {
+		return again, err
+	}
+	for i := range s.Traces {
+		t := &s.Traces[i]
+		t.Work = slices.DeleteFunc(t.Work, func(step string) bool { return !slices.Contains(again.Traces[i].Work, step) })
+	}
+	return s, nil
+}
+
+// HandleEarlier lets the program handle the messages on which its samples depend. The sandbox then has their work, and an
+// empty broker.
+func (p Program) HandleEarlier(ctx context.Context, d brokers.Driver, tested string) error {
+	p.Test = new(*p.Test)
+	p.Samples = p.Earlier
+	return p.box.WithSpareBroker(ctx, func(brokers.Address, wire.Protocol) error {
+		s, err := feeding{Program: p, driver: d, tested: tested}.all(ctx)
+		if err == nil && s.Blind != "" {
+			return errors.New(s.Blind)
+		}
+		return err
+	})
+}
+
+// feeding is one start of a program that gets all its samples.
+type feeding struct {
+	Program
+	driver brokers.Driver
+	tested string
+	looks  bool          // at the stores, after each sample
+	pause  time.Duration // before the first sample
+}
+
+func (f feeding) all(ctx context.Context) (s Survey, err error) {
+	s.Samples = f.Samples
+	control, protocol := f.box.Broker()
+	s.Found, err = f.subscribe(ctx, f.driver, control.Origin().Address, protocol, func(ctx context.Context, running subscribed) (err error) {
+		running.await(ctx, longestWait, running.watcher.hasPartitions)
+		running.await(ctx, f.pause, func() bool { return false })
+		targets := running.targets(f.Samples, f.tested)
+		if s.Traces, s.Blind, err = f.each(ctx, running, targets); s.Blind != "" {
+			s.Traces = blindTraces(targets)
+		}
+		return err
+	})
+	return s, err
+}
+
+func (f feeding) each(ctx context.Context, running subscribed, targets []string) (traces []Trace, blind string, _ error) {
+	traces, deadEnds := make([]Trace, len(targets)), map[[4]string]bool{}
+	before, err := f.look(ctx)
+	for i := 0; i < len(targets) && err == nil; i++ {
+		way := scenario.WayOf(f.Samples[i])
+		if targets[i] == "" || deadEnds[way] {
+			continue
+		}
+		running.watcher.guard.diary.begin()
+		if err := f.send(ctx, running, i, targets[i]); err != nil {
+			return nil, "", fmt.Errorf("send sample %d: %w", i+1, err)
+		}
+		if !running.await(ctx, longestWait, running.isDone) {
+			return nil, fmt.Sprintf("the program has not finished sample %d", i+1), ctx.Err()
+		}
+		e, after := running.watcher.guard.diary.read(), before
+		if deadEnds[way] = e.from == nil; e.changes {
+			after, err = f.look(ctx)
+		}
+		traces[i], before = traceOf(f.Samples[i], e, changedPlaces(before, after, f.Test)), after
+	}
+	return traces, "", err
+}
+
+func (f feeding) look(ctx context.Context) (store.Difference, error) {
+	if !f.looks {
+		return store.Difference{}, nil
+	}
+	return f.box.Changes(ctx)
+}
+
+// send takes it for no error if the broker has no way for a sample, which may be meant for another service.
+func (f feeding) send(ctx context.Context, running subscribed, i int, to string) error {
+	sc := &scenario.Scenario{Seed: f.Seed, Destination: brokers.Named(f.driver, to), Test: &scenario.Test{Route: f.Route, Samples: f.Samples[i : i+1]}}
+	control, _ := f.box.Broker()
+	err := sources.SendSample(ctx, sources.Config{Scenario: sc, Driver: f.driver, Broker: control, Supplier: running.supplier}, int64(i+1))
+	if errors.Is(err, brokers.ErrRefused) || errors.As(err, new(history.Obstacle)) {
+		return nil
+	}
+	return err
+}
+
+// await reports whether a condition has come true within some time, and while the program was running.
+func (s subscribed) await(ctx context.Context, most time.Duration, done func() bool) bool {
+	for began := time.Now(); !done(); {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-s.process.Done():
+			return false
+		case <-time.After(tick):
+		}
+		if time.Since(began) > most {
+			return false
+		}
+	}
+	return true
+}
+
+// isDone reports whether the program has finished the latest sample, or has not got it.
+func (s subscribed) isDone() bool {
+	e := s.watcher.guard.diary.read()
+	idle, _ := s.process.Idle()
+	switch silence, settled := time.Since(e.latest), e.inHand == 0; {
+	case !idle:
+		return false
+	case e.from == nil:
+		return silence > undelivered
+	case settled && e.changes:
+		return silence > afterAck
+	default:
+		return (settled || e.changes) && silence > afterHalf
+	}
+}
+
+// targets returns the queue or topic through which each sample can reach the program, or "". If no sample names one of
+// its subscriptions, all go to the tested one, or else to the only one.
+func (f Found) targets(samples []message.Sample, tested string) []string {
+	targets := make([]string, len(samples))
+	for i, sample := range samples {
+		takes := func(s wire.Subscription) bool {
+			first, _ := message.OfAlias(s.To)
+			isBound := func(r message.Route) bool { return r.Exchange != "" && r.Exchange == sample.Exchange }
+			return s.To == sample.To || isBound(first) || slices.ContainsFunc(f.Routes[s], isBound)
+		}
+		if at := slices.IndexFunc(f.Subscriptions, takes); at >= 0 {
+			targets[i] = f.Subscriptions[at].To
+		}
+	}
+	if slices.ContainsFunc(targets, func(to string) bool { return to != "" }) {
+		return targets
+	}
+	if tested == "" && len(f.Subscriptions) == 1 {
+		tested = f.Subscriptions[0].To
+	}
+	return slices.Repeat([]string{tested}, len(samples))
+}

@@ -1,0 +1,108 @@
+package discover
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/sandbox/store"
+	"github.com/mqlab/mqlab/scenario"
+)
+
+// surveyOf takes a line for each sample, as in "QUEUE | BODY | PLACE PLACE".
+func surveyOf(lines ...string) (s Survey) {
+	for _, line := range lines {
+		parts := strings.Split(line, "|")
+		places := strings.Fields(parts[2])
+		s.Samples = append(s.Samples, message.Sample{Body: parts[1]})
+		s.Traces = append(s.Traces, Trace{Work: places, Places: places})
+		if queue := strings.TrimSpace(parts[0]); queue != "" {
+			s.Traces[len(s.Traces)-1].From = []string{queue}
+		}
+	}
+	return s
+}
+
+func TestKinds(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		survey Survey
+		want   string // the samples and the earlier ones of each kind, and those without work
+	}{
+		"types in one queue": {
+			surveyOf("q | paid e1 | sales", "q | refunded e2 | refunds", "q | paid e3 | sales"), "[0 2][] [1][0] []",
+		},
+		"no deletion comes before an update": {
+			surveyOf("c | p1 | t", "u | p1 | t", "d | p1 | t", "c | p2 | t", "u | p2 | t", "d | p2 | t"), "[0 3][] [1 4][0 3] [2 5][0 1 3 4] []",
+		},
+		"a first message with more work": {
+			surveyOf("q | paid e1 | sales wallets", "q | paid e2 | sales", "q | paid e3 | sales"), "[0 1 2][] []",
+		},
+		"a single message of another type": {
+			surveyOf("q | opened e1 | sales wallets", "q | paid e2 | sales", "q | paid e3 | sales"), "[0][] [1 2][0] []",
+		},
+		"without work, or for another service": {
+			surveyOf("q | paid e1 | sales", "q | viewed e2 |", " | shipped e3 |"), "[0][] [1]",
+		},
+		"no sample of a queue has work": {surveyOf("q | e1 |", "q | e2 |"), "[0 1][] []"},
+	} {
+		kinds, workless := c.survey.Kinds()
+		var got string
+		for _, k := range kinds {
+			got += fmt.Sprintf("%v%v ", k.Samples, k.Earlier)
+		}
+		if got += fmt.Sprint(workless); got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyRelatedKindsInDifferentQueuesOvertakeEachOther(t *testing.T) {
+	t.Parallel()
+	for later, want := range map[string]bool{"d | p1 | products": true, "c | gone p1 | products search": false, "d | p2 | products": false, "d | p1 | audit": false} {
+		s := surveyOf("c | p1 | products", later)
+		if kinds, _ := s.Kinds(); s.Overtakes(kinds[1], kinds[0]) != want {
+			t.Errorf("%q overtakes: %t", later, !want)
+		}
+	}
+}
+
+func TestATraceHasNoWordOfItsSample(t *testing.T) {
+	t.Parallel()
+	work := func(user string) string {
+		e := entry{from: []string{"q"}, steps: []string{"publish events/" + user}}
+		return traceOf(message.Sample{Body: `{"user": "` + user + `"}`}, e, []place{{name: "cart:" + user, isFree: true}}).path()
+	}
+	if work("ada") != work("bob") {
+		t.Errorf("the paths are %s and %s", work("ada"), work("bob"))
+	}
+}
+
+func TestChangedPlacesAreThoseBetweenTwoLooks(t *testing.T) {
+	t.Parallel()
+	look := func(rows map[string]string) (d store.Difference) {
+		for name, value := range rows {
+			d.Add("", store.Table{}, store.Table{Kind: scenario.ProbeSQLite, Name: name, Rows: []store.Row{{Values: map[string]string{"v": value}}}})
+		}
+		return d
+	}
+	before, after := look(map[string]string{"kept": "1", "set": "1", "gone": "1"}), look(map[string]string{"kept": "1", "set": "2", "new": "1"})
+	if got := fmt.Sprint(changedPlaces(before, after, &scenario.Test{})); got != "[{gone false -1} {new false 1} {set false 0}]" {
+		t.Errorf("the places are %s", got)
+	}
+}
+
+func TestTargets(t *testing.T) {
+	t.Parallel()
+	orders, refunds := wire.Subscription{To: "orders"}, wire.Subscription{To: "refunds"}
+	f := Found{Subscriptions: []wire.Subscription{orders, refunds}, Routes: map[wire.Subscription][]message.Route{refunds: {{Exchange: "shop"}}}}
+	foreign := message.Sample{To: "production-orders"}
+	if got := fmt.Sprintf("%q", f.targets([]message.Sample{{To: "orders"}, {Route: message.Route{Exchange: "shop"}}, foreign}, "")); got != `["orders" "refunds" ""]` {
+		t.Errorf("the targets are %s", got)
+	}
+	if got := f.targets([]message.Sample{foreign}, "orders"); got[0] != "orders" {
+		t.Errorf("with --queue, the target is %q", got[0])
+	}
+}

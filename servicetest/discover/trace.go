@@ -1,0 +1,125 @@
+package discover
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mqlab/mqlab/internal/lazy"
+	"github.com/mqlab/mqlab/internal/message"
+	"github.com/mqlab/mqlab/observe/moment"
+	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/sandbox/store"
+	"github.com/mqlab/mqlab/scenario"
+)
+
+// Trace is the way of a sample through a program.
+type Trace struct {
+	From   []string // the queues or topics that have delivered it or its consequences, in that order; nil if none has
+	Work   []string // the statements, the events and the changed places, sorted and without the sample's own words
+	Places []string // the names of those places
+}
+
+func (t Trace) path() string {
+	return fmt.Sprintf("%q %q", slices.Sorted(slices.Values(t.From)), t.Work)
+}
+
+// pathsDiffer reports whether some samples have had other work than their neighbours in the same queue or topic.
+func pathsDiffer(traces []Trace) bool {
+	work := map[string][]string{}
+	return slices.ContainsFunc(traces, func(t Trace) bool {
+		known, seen := work[fmt.Sprint(t.From)]
+		work[fmt.Sprint(t.From)] = t.Work
+		return t.From != nil && seen && !slices.Equal(known, t.Work)
+	})
+}
+
+func blindTraces(targets []string) []Trace {
+	traces := make([]Trace, len(targets))
+	for i, to := range targets {
+		if to != "" {
+			traces[i].From = []string{to}
+		}
+	}
+	return traces
+}
+
+// place is a table, a family of keys or files, or a mock.
+type place struct {
+	name   string
+	isFree bool // the program can make up such a name for each message
+	growth int  // the sign of the change in its rows
+}
+
+func traceOf(s message.Sample, e entry, places []place) (t Trace) {
+	own := wordsOf(s)
+	general := func(name string) string {
+		return moment.General(word().ReplaceAllStringFunc(name, func(w string) string {
+			if own[w] {
+				return "*"
+			}
+			return w
+		}))
+	}
+	for _, from := range e.from {
+		if !slices.Contains(t.From, from) {
+			t.From = append(t.From, from)
+		}
+	}
+	for _, step := range e.steps {
+		if to, isEvent := strings.CutPrefix(step, moment.Publish); isEvent {
+			step = moment.Publish + general(to)
+		}
+		t.Work = append(t.Work, step)
+	}
+	for _, p := range places {
+		if p.isFree {
+			p.name = general(p.name)
+		}
+		t.Places = append(t.Places, p.name)
+		t.Work = append(t.Work, [...]string{"removes from ", "changes ", "adds to "}[p.growth+1]+p.name)
+	}
+	t.Work = slices.Compact(slices.Sorted(slices.Values(t.Work)))
+	return t
+}
+
+// changedPlaces takes two looks, each with all changes since the snapshot.
+func changedPlaces(before, after store.Difference, test *scenario.Test) (places []place) {
+	var between store.Difference
+	for _, c := range before.Changes {
+		between.Add(c.Database, c.After, c.Before)
+	}
+	for _, c := range after.Changes {
+		between.Add(c.Database, c.Before, c.After)
+	}
+	for _, c := range between.Changes {
+		t := c.After
+		gone, added := store.Without(c.Before.Rows, t.Rows), store.Without(t.Rows, c.Before.Rows)
+		isFile := t.Kind == scenario.ProbeFile
+		if len(gone)+len(added) == 0 || test.Exempts(t.Name) || isFile && moment.IsLog(t.Name) {
+			continue
+		}
+		p := place{name: t.Name, isFree: isFile || t.Kind == scenario.ProbeRedis}
+		if t.Kind == scenario.ProbeSQLite { // a server shows its statements instead, and an upsert is the same for any row
+			p.growth = cmp.Compare(len(added), len(gone))
+		}
+		places = append(places, p)
+	}
+	return places
+}
+
+var word = lazy.Regexp(`[\pL\pN]+(?:[-@][\pL\pN]+)*`)
+
+// wordsOf returns the names, the IDs and the numbers in a sample.
+func wordsOf(s message.Sample) map[string]bool {
+	texts := []string{string(wire.Unzipped(s.RawBody())), s.RawKey(), s.RoutingKey, s.Tag}
+	for _, f := range slices.Concat(s.Headers, s.Properties) {
+		texts = append(texts, f.Value)
+	}
+	words := map[string]bool{}
+	for _, w := range word().FindAllString(strings.Join(texts, " "), -1) {
+		words[w] = true
+	}
+	return words
+}
