@@ -78,7 +78,12 @@ func (e *experiment) weighed(c comparison, kind *fault.Kind) []compare.Differenc
 	isReordered := kind == fault.Swap || kind == fault.Collide
 	lacksNotes := isReordered && e.usual.OnlyNotesMissing(differences)
 	countsAttempts := c.harm() > 0 && e.usual.OnlyAttempts(differences, e.got.Changes())
+	// If a life cycle leaves nothing, then a row that stays shows a deletion that is missing, unless a message has come after it.
+	deletesAll := e.undone && kind.Hazard != fault.Resend && kind.Hazard != fault.Order
 	for i, d := range differences {
+		if deletesAll && d.Whole && d.Event() == "" && d.Times == 0 {
+			differences[i].Surplus = false
+		}
 		if countsAttempts && d.Weight == compare.Harmful {
 			differences[i].Weight = compare.Doubtful
 			differences[i].Text += ", which may be a count of the message's deliveries"

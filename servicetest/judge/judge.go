@@ -69,6 +69,7 @@ type Judge struct {
 	counters    []compare.Counter // that supply IDs
 	overwritten compare.Overwritten
 	needsTicks  bool
+	undone      bool             // see history.State
 	hasLateWork bool             // some work of a message comes only after the program has rested
 	history     *history.History // has all that the trials share
 	baseline    Finding

@@ -36,10 +36,11 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 	if !slices.ContainsFunc(work, isStored) {
 		undone = j.usual.UndoneByLastPart()
 	}
+	j.undone = undone != nil
 	j.history = new(*batch.History)
 	j.history.Course.Stage = history.Baseline
 	j.history.State = history.State{
-		Compared: union(work, undone), Undone: undone != nil, Masks: j.usual.Masks(), Gaps: WithGaps(end.Gaps, j.usual.Gaps), Exempt: union(end.Queues, nil), Supply: j.Supply,
+		Compared: union(work, undone), Undone: j.undone, Masks: j.usual.Masks(), Gaps: WithGaps(end.Gaps, j.usual.Gaps), Exempt: union(end.Queues, nil), Supply: j.Supply,
 	}
 	state := &j.history.State
 	j.verdict = verdict.For(j.history)

@@ -24,6 +24,7 @@ cases:
           queue: created
           message: '{"id": "product-{n}", "price": 100, "at": "{now}"}'
           next: [{queue: deleted, message: '{"id": "product-{n}"}'}]
+          exclude: [updated]
           command: [python, products.py]
       END
       BUG=1 rabbitmq --fail-fast
