@@ -93,8 +93,10 @@ func (sc *Scenario) Generate(name string, number int64) Fixture {
 	if f.Request != "" && sc.Message == "" {
 		f.Body = nil
 	}
-	if e, err := ReadEnvelope(f.Body); err == nil && !sc.Foreign() { // mqlab's consumer logs the IDs in the body
-		f.Envelope = e
+	if !sc.Foreign() { // mqlab's consumer logs the IDs in the body
+		if e, err := ReadEnvelope(f.Body); err == nil {
+			f.Envelope = e
+		}
 	}
 	for _, h := range sc.Headers {
 		header, text, _ := strings.Cut(own(h), "=")

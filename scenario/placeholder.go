@@ -49,7 +49,7 @@ func fill(template, number string) string {
 	const lastGroup = 12
 	padding := strings.Repeat("a", max(0, lastGroup-len(number)))
 	id := UUIDStart(number) + UUIDMiddle + padding + number
-	return strings.NewReplacer(Placeholder, number, UUIDPlaceholder, id).Replace(template)
+	return strings.ReplaceAll(strings.ReplaceAll(template, Placeholder, number), UUIDPlaceholder, id)
 }
 
 var wholeUUID = lazy.Regexp(`(?i)^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)

@@ -3,12 +3,13 @@ package probe
 import (
 	"bytes"
 	"encoding/hex"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
+	"github.com/mqlab/mqlab/internal/digits"
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/scenario"
 )
@@ -16,18 +17,28 @@ import (
 // Matcher finds the numbers of a lab's messages in any text. Only the number is matched, because
 // the program may store a message under another name.
 type Matcher struct {
-	numbers sync.Map // a set; any goroutine may search it, whatever locks it holds
-	binary  []byte   // precedes the number in the 16 bytes of a message's UUID; nil without {uuid}
-	width   int      // of a number that may touch other digits; else 0
+	numbers  sync.Map     // a set; any goroutine may search it, whatever locks it holds
+	shortest atomic.Int64 // length of a number, or 0 before the first
+	binary   []byte       // precedes the number in the 16 bytes of a message's UUID; nil without {uuid}
+	width    int          // of a number that may touch other digits; else 0
 }
 
-// touchesDigit matches a template such as 0000-000{n}, whose number is a part of a longer number.
-var touchesDigit = regexp.MustCompile(`\d\{n\}|\{(n|uuid)\}\d`)
+// touchesDigit reports whether a number is a part of a longer one, as in the template 0000-000{n}.
+func touchesDigit(template string) bool {
+	for _, digit := range strings.Split("0123456789", "") {
+		for _, text := range []string{digit + scenario.Placeholder, scenario.Placeholder + digit, scenario.UUIDPlaceholder + digit} {
+			if strings.Contains(template, text) {
+				return true
+			}
+		}
+	}
+	return false
+}
 
 // NewMatcher returns a matcher for the messages of a scenario. The matcher knows no number yet.
 func NewMatcher(sc *scenario.Scenario) *Matcher {
 	m := &Matcher{}
-	if touchesDigit.MatchString(sc.Templates()) {
+	if touchesDigit(sc.Templates()) {
 		m.width = len(strconv.FormatInt(scenario.FreshNumber(), 10))
 	}
 	if strings.Contains(sc.Templates(), scenario.UUIDPlaceholder) {
@@ -37,7 +48,14 @@ func NewMatcher(sc *scenario.Scenario) *Matcher {
 }
 
 // Add makes a message's number known.
-func (m *Matcher) Add(number string) { m.numbers.Store(number, true) }
+func (m *Matcher) Add(number string) {
+	for length := int64(len(number)); ; {
+		if known := m.shortest.Load(); known != 0 && known <= length || m.shortest.CompareAndSwap(known, length) {
+			break
+		}
+	}
+	m.numbers.Store(number, true)
+}
 
 // Forget drops all numbers.
 func (m *Matcher) Forget() { m.numbers.Clear() }
@@ -75,15 +93,14 @@ func (m *Matcher) occurrences(text []byte) (found []string) {
 			}
 		}
 	}
-	for start := 0; start < len(text); start++ {
-		end := start
-		for end < len(text) && text[end] >= '0' && text[end] <= '9' {
-			end++
-		}
+	shortest := int(m.shortest.Load())
+	if shortest == 0 {
+		return nil
+	}
+	for start, end := range digits.Runs(text, shortest) {
 		if n := m.numberIn(text[:end], start); n != "" {
 			found = append(found, n)
 		}
-		start = end
 	}
 	return found
 }

@@ -71,5 +71,9 @@ func Holds(row Row, body string) bool {
 
 // Within reports whether a list of words has each of some others.
 func Within(some, all []string) bool {
-	return !slices.ContainsFunc(some, func(word string) bool { return !slices.Contains(all, word) })
+	has := make(map[string]bool, len(all))
+	for _, word := range all {
+		has[word] = true
+	}
+	return !slices.ContainsFunc(some, func(word string) bool { return !has[word] })
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/digits"
 	"github.com/mqlab/mqlab/sandbox/store"
 	"github.com/mqlab/mqlab/scenario"
 )
@@ -28,9 +29,17 @@ func (n Noise) Keeps(o *Changes, body string) string {
 func (u Usual) Aside(got *Changes, number, body string) string {
 	all := got.all()
 	for _, p := range all.ids() {
-		for _, record := range got.recordsOf(all[p], number) {
-			isWhole := store.Holds(record, body) || slices.Contains(got.Moved, record.Values["path"]) || all[p].InQueue
-			if u.records(p) == nil && (isWhole || u.hasMovedTo(p, got, number)) {
+		isUsual := u.hasRecords(p)
+		if isUsual && !all[p].InQueue {
+			continue
+		}
+		records := got.recordsOf(all[p], number)
+		hasMoved := !isUsual && records != nil && u.hasMovedTo(p, got, number)
+		isWhole := func(r store.Row) bool {
+			return all[p].InQueue || slices.Contains(got.Moved, r.Values["path"]) || store.Holds(r, body)
+		}
+		for _, record := range records {
+			if !isUsual && (hasMoved || isWhole(record)) {
 				return p.Name
 			}
 			if name := u.asideInQueue(all, p, record); name != "" {
@@ -73,15 +82,19 @@ func contains(r store.Row, text string) bool {
 }
 
 func (o *Changes) soleMention(r store.Row) (number string) {
+	if len(o.Numbers) == 0 {
+		return ""
+	}
+	shortest := len(slices.MinFunc(o.Numbers, func(a, b string) int { return len(a) - len(b) }))
 	for column, value := range r.Values {
-		for _, digits := range digitRun().FindAllString(column+" "+value, -1) {
-			if digits == number || !slices.Contains(o.Numbers, digits) {
+		for _, run := range append(digits.All(column, shortest), digits.All(value, shortest)...) {
+			if run == number || !slices.Contains(o.Numbers, run) {
 				continue
 			}
 			if number != "" {
 				return ""
 			}
-			number = digits
+			number = run
 		}
 	}
 	return number
@@ -89,6 +102,14 @@ func (o *Changes) soleMention(r store.Row) (number string) {
 
 // way returns all looks at the run without a fault.
 func (u Usual) way() []*Changes { return append(slices.Clip(u.Path), u.End) }
+
+// hasRecords reports whether records would return any.
+func (u Usual) hasRecords(p TableID) bool {
+	return slices.ContainsFunc(u.way(), func(look *Changes) bool {
+		t := look.all()[p]
+		return t.isStored() && slices.ContainsFunc(t.After, func(r store.Row) bool { return !r.Expires && look.soleMention(r) != "" })
+	})
+}
 
 // records returns the rows that a table has held for a message at any time without a fault.
 func (u Usual) records(p TableID) (rows []store.Row) {
@@ -114,7 +135,7 @@ func (u Usual) hasMovedTo(to TableID, got *Changes, number string) bool {
 }
 
 func (u Usual) passesThrough(p TableID) bool {
-	return u.records(p) != nil && len(u.End.recordsOf(u.End.Tables[p], u.End.Numbers[0])) == 0
+	return u.hasRecords(p) && len(u.End.recordsOf(u.End.Tables[p], u.End.Numbers[0])) == 0
 }
 
 // asideInQueue is Aside for the record of a job that stays where it is.
@@ -131,7 +152,7 @@ func (u Usual) asideInQueue(all Tables, p TableID, record store.Row) string {
 // unusualState names a state that no job has without a fault, such as "failed".
 func (u Usual) unusualState(p TableID, record store.Row) string {
 	isNoState := func(value string) bool {
-		return strings.ContainsAny(value, digits+" ") || value == "null" || value == ""
+		return strings.ContainsAny(value, allDigits+" ") || value == "null" || value == ""
 	}
 	usual := u.records(p)
 	for _, column := range slices.Sorted(maps.Keys(record.Values)) {

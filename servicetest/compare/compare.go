@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mqlab/mqlab/internal/digits"
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/sandbox/store"
 	"github.com/mqlab/mqlab/scenario"
@@ -49,6 +50,7 @@ type comparison struct {
 	want, got *state
 	seeded    map[TableID][]*row
 	found     []Difference
+	tallies   map[TableID]*tally
 }
 
 // Compare lists how a run differs from its reference. seeded is the run with the seeds alone, and may be nil. It only
@@ -181,18 +183,31 @@ func (c *comparison) addMissing(r *row) {
 	if r.untouched && r.hasExpiredIn(c.got) {
 		return
 	}
-	d := c.differenceAt(r, "", c.describeCount(r))
+	d := c.differenceAt(r, "", c.describeCount(r, false))
 	usedUp := len(c.want.Tables[r.place].Before) > 0 // as a coupon from a pool is
-	d.Surplus, d.Want = r.untouched && usedUp, c.describeRow(r)
+	d.Surplus = r.untouched && usedUp
 	if r.Expires && !c.got.hasKey(r) && c.want.hasLasting() {
 		d.Weight = Doubtful
 	}
-	c.found = append(c.found, d)
+	if !c.repeats(d) {
+		d.Want = c.describeRow(r)
+		c.found = append(c.found, d)
+	}
+}
+
+// repeats reports whether the latest difference says the same, but for its example.
+func (c *comparison) repeats(d Difference) bool {
+	if len(c.found) == 0 {
+		return false
+	}
+	latest := c.found[len(c.found)-1]
+	latest.Want, latest.Got = d.Want, d.Got
+	return latest == d
 }
 
 func (c *comparison) addExtra(r *row) {
-	d := c.differenceAt(r, "", c.describeCount(r))
-	d.Surplus, d.Got = !c.untouched(r), c.describeRow(r)
+	d := c.differenceAt(r, "", c.describeCount(r, true))
+	d.Surplus = !c.untouched(r)
 	if want, got := c.counts(r); want > 0 {
 		each := want
 		if !c.countsByMessage(r) {
@@ -215,7 +230,10 @@ func (c *comparison) addExtra(r *row) {
 	case !c.written[d.at]:
 		d.Weight, d.MayCompensate = Bookkeeping, !c.countsAttempts(r)
 	}
-	c.found = append(c.found, d)
+	if !c.repeats(d) {
+		d.Got = c.describeRow(r)
+		c.found = append(c.found, d)
+	}
 }
 
 // hasExpiredIn reports whether the mere length of a run may have removed a row.
@@ -238,7 +256,7 @@ func (c *comparison) countsAttempts(r *row) bool {
 		}
 		n, err := strconv.Atoi(value)
 		fits := err == nil && n >= 1 && n <= c.got.Attempts
-		if isOfMessage := slices.Contains(digitRun().FindAllString(c.Message, -1), value); !fits || isOfMessage {
+		if isOfMessage := slices.Contains(digits.All(c.Message, 1), value); !fits || isOfMessage {
 			return false
 		}
 		counts++

@@ -3,6 +3,7 @@ package compare
 import (
 	"slices"
 
+	"github.com/mqlab/mqlab/internal/digits"
 	"github.com/mqlab/mqlab/sandbox/store"
 	"github.com/mqlab/mqlab/scenario"
 )
@@ -30,7 +31,7 @@ func Counters(o *Changes) (counters []Counter) {
 func (o *Changes) hasKeyWith(counter store.Row) bool {
 	for _, t := range o.Tables {
 		for _, r := range t.After {
-			if r.Key != counter.Key && slices.Contains(digitRun().FindAllString(r.Key, -1), counter.Values["value"]) {
+			if r.Key != counter.Key && slices.Contains(digits.All(r.Key, 1), counter.Values["value"]) {
 				return true
 			}
 		}

@@ -16,36 +16,52 @@ import (
 // longestRow is in characters.
 const longestRow = 120
 
+// longestShown is in bytes. A longer value says nothing about its row at a glance.
+const longestShown = 4096
+
 var maskedToken = lazy.Regexp(`\x00\[[\d ]*\]`)
+
+// tally counts the rows of each message in a table.
+type tally struct {
+	want, got map[string]int
+	allOwned  bool
+}
+
+func (c *comparison) tallyOf(p TableID) *tally {
+	if t := c.tallies[p]; t != nil {
+		return t
+	}
+	byOwner := func(rows []*row) map[string]int {
+		counts := map[string]int{}
+		for _, r := range rows {
+			counts[r.owner]++
+		}
+		return counts
+	}
+	if c.tallies == nil {
+		c.tallies = map[TableID]*tally{}
+	}
+	c.tallies[p] = &tally{byOwner(c.want.rows[p]), byOwner(c.got.rows[p]), allOwned(c.want.rows[p], c.got.rows[p])}
+	return c.tallies[p]
+}
 
 // countsByMessage reports whether to count only the rows of r's message, instead of the whole table.
 func (c *comparison) countsByMessage(r *row) bool {
-	if r.mentions != nil {
-		return true
-	}
-	want := c.want.rows[r.place]
-	inReference := slices.ContainsFunc(want, func(o *row) bool { return o.owner == r.owner })
-	return inReference && allOwned(want, c.got.rows[r.place])
+	t := c.tallyOf(r.place)
+	return r.mentions != nil || t.want[r.owner] > 0 && t.allOwned
 }
 
 // counts returns how many rows like r the two runs have.
 func (c *comparison) counts(r *row) (want, got int) {
-	byMessage := c.countsByMessage(r)
-	count := func(s *state) (n int) {
-		for _, o := range s.rows[r.place] {
-			if !byMessage || o.owner == r.owner {
-				n++
-			}
-		}
-		return n
+	if t := c.tallyOf(r.place); c.countsByMessage(r) {
+		return t.want[r.owner], t.got[r.owner]
 	}
-	return count(c.want), count(c.got)
+	return len(c.want.rows[r.place]), len(c.got.rows[r.place])
 }
 
-func (c *comparison) describeCount(r *row) string {
+func (c *comparison) describeCount(r *row, isExtra bool) string {
 	want, got := c.counts(r)
 	name := r.place.Name
-	isExtra := slices.Contains(c.got.rows[r.place], r)
 	kind := c.table(r.place).Kind
 	switch to := strings.TrimPrefix(name, history.EventsTo); {
 	case kind == scenario.ProbeSent && isExtra:
@@ -125,13 +141,14 @@ func (c *comparison) describeRow(r *row) string {
 	_, binary := r.Values[bytesColumn]
 	for _, column := range slices.Sorted(maps.Keys(r.masked)) {
 		value := strings.TrimRight(r.Values[column], " ") // a CHAR column is padded
-		switch field := column + ": " + c.Hide(column, value); {
-		case column == bytesColumn, value == "", maskedToken().MatchString(r.masked[column]):
+		field := func() string { return column + ": " + c.Hide(column, value) }
+		switch {
+		case column == bytesColumn, value == "", len(value) > longestShown, maskedToken().MatchString(r.masked[column]):
 		case r.owner != "" && strings.Contains(value, r.owner):
-			naming = append(naming, field)
+			naming = append(naming, field())
 		case binary: // a stray word says nothing about the event
 		case c.isOfMessage(value):
-			others = append(others, field)
+			others = append(others, field())
 		}
 	}
 	text := []rune(strings.Join(append(naming, others...), ", "))

@@ -13,7 +13,8 @@ type value struct {
 }
 
 func valueOf(r *row, column string) value {
-	return value{firstSlot(r.place, column), moment.General(r.masked[column])}
+	text := r.masked[column]
+	return value{firstSlot(r.place, column), moment.General(text[:min(len(text), longestShown)])}
 }
 
 // OnlyRecords reports whether some failed requests have left nothing but a record of their failure, such as an order in

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/mqlab/mqlab/internal/digits"
+	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/sandbox/store"
 	"github.com/mqlab/mqlab/servicetest/history"
 )
@@ -31,7 +33,7 @@ const (
 type mask struct {
 	kind       kind
 	sequence   int64 // tells the IDs of two sequences apart
-	same, keys []string
+	same, keys map[string]bool
 	lengths    []int    // of the tokens that have differed
 	random     bool     // see neverRepeat
 	fixed      []string // the words of a whole value that have not
@@ -40,7 +42,7 @@ type mask struct {
 // admitsID reports whether a token may be one of the generated IDs that the mask was learned from.
 func (m mask) admitsID(text string) bool {
 	isLikeThem := looksGenerated(text) || slices.Contains(m.lengths, len(text))
-	return isLikeThem && len(text) >= shortestID && !slices.Contains(m.same, text)
+	return isLikeThem && len(text) >= shortestID && !m.same[text]
 }
 
 // Noise is what may differ between two runs. Its methods return a changed copy, so goroutines may share it.
@@ -54,16 +56,17 @@ type Noise struct {
 	// Gaps lists the places that are left out, because they differ without any fault.
 	Gaps []history.Gap
 
-	masks      map[slot]mask
-	uneven     []slot // without a column for a whole table
-	background background
-	restarted  *state           // the idle program after a further start; nil until that is known
-	counters   []Counter        // that only supply IDs
-	offsets    map[slot]bool    // the columns that hold the offsets of a topic
-	written    map[slot]bool    // the columns and the tables that a message changes at any time
-	held       map[value]bool   // the values that those rows have at any time
-	passing    map[value]bool   // the words that they have only on the way, such as a placeholder for an ID
-	seedPlaces map[TableID]bool // the tables in which the seeds leave rows
+	masks         map[slot]mask
+	maskedColumns map[slot]bool // the first slots of those with any mask
+	uneven        []slot        // without a column for a whole table
+	background    background
+	restarted     *state           // the idle program after a further start; nil until that is known
+	counters      []Counter        // that only supply IDs
+	offsets       map[slot]bool    // the columns that hold the offsets of a topic
+	written       map[slot]bool    // the columns and the tables that a message changes at any time
+	held          map[value]bool   // the values that those rows have at any time
+	passing       map[value]bool   // the words that they have only on the way, such as a placeholder for an ID
+	seedPlaces    map[TableID]bool // the tables in which the seeds leave rows
 
 	steady map[eventAttribute]bool // whether it has been the same in all runs without a fault
 }
@@ -77,6 +80,22 @@ type Variation struct {
 // sample is a token of the first run and its counterpart in the second.
 type sample struct{ plain, varied, key string }
 
+func (x sample) isSame() bool { return x.plain == x.varied }
+
+// maskOf returns a mask without its kind.
+func maskOf(samples []sample) mask {
+	m := mask{same: map[string]bool{}, keys: map[string]bool{}}
+	for _, x := range samples {
+		if x.isSame() {
+			m.same[x.plain], m.keys[x.key] = true, true
+		} else {
+			m.lengths = append(m.lengths, len(x.plain), len(x.varied))
+		}
+	}
+	m.lengths = slices.Compact(slices.Sorted(slices.Values(m.lengths)))
+	return m
+}
+
 // Learn adds what differs between two runs of the same messages without a fault.
 func (n Noise) Learn(plain, varied *Changes, v Variation) Noise {
 	if n.counters == nil {
@@ -88,29 +107,26 @@ func (n Noise) Learn(plain, varied *Changes, v Variation) Noise {
 	all := n.samples(plain, varied)
 	masks := wholeMasks(all)
 	for s, samples := range all {
-		m, differing := mask{}, []sample(nil)
-		for _, x := range samples {
-			if x.plain != x.varied {
-				differing, m.lengths = append(differing, x), append(m.lengths, len(x.plain), len(x.varied))
-			} else {
-				m.same, m.keys = append(m.same, x.plain), append(m.keys, x.key)
-			}
-		}
-		if _, known := n.masks[s]; differing == nil || known {
+		differing := slices.DeleteFunc(slices.Clone(samples), sample.isSame)
+		if _, known := n.masks[s]; len(differing) == 0 || known {
 			continue
 		}
+		m := maskOf(samples)
 		m.kind, m.sequence = classify(s, differing, plain, varied, v.Sequences)
-		if isSmall := m.kind == aSession || m.kind == aTransaction; isSmall && m.same != nil { // the column holds other numbers too, and the IDs may be as small
+		if isSmall := m.kind == aSession || m.kind == aTransaction; isSmall && len(m.same) > 0 { // the column holds other numbers too, and the IDs may be as small
 			m.kind = unstable
 		}
-		m.random = m.kind == anID && m.same == nil && neverRepeat(differing)
+		m.random = m.kind == anID && len(m.same) == 0 && neverRepeat(differing)
 		masks[s] = m
 		if x := differing[0]; m.kind == unstable {
 			n.addGap(s.with(s.column), n.describeUnstable(s, x))
 		}
 	}
 	maps.Copy(masks, n.masks)
-	n.masks = masks
+	n.masks, n.maskedColumns = masks, map[slot]bool{}
+	for s := range masks {
+		n.maskedColumns[slot{TableID: s.TableID, column: s.column}] = true
+	}
 	n.steady = n.steadyMetadata(plain, varied)
 	for _, d := range n.Compare(plain, varied, nil) {
 		if !d.counter {
@@ -141,11 +157,15 @@ func (n Noise) samples(plain, varied *Changes) map[slot][]sample {
 	all, a, b := map[slot][]sample{}, n.stateOf(plain, plain), n.stateOf(varied, varied)
 	for p, rows := range a.rows {
 		pairs, _, _ := pairUp(rows, b.rows[p])
+		varying := varyingColumns(pairs)
 		for _, pair := range pairs {
 			if n.isCounter(pair[0]) {
 				continue
 			}
 			for column := range pair[0].masked {
+				if !varying[moment.General(column)] {
+					continue
+				}
 				x, whole := sample{pair[0].Values[column], pair[1].Values[column], pair[0].name()}, wholeSlot(p, column)
 				addSamples(all, firstSlot(p, column), x.key, tokensOf(x.plain), tokensOf(x.varied))
 				if x.plain != x.varied && !a.namesMessage(x.plain) && !store.IsBinary(pair[0].Row) {
@@ -155,6 +175,19 @@ func (n Noise) samples(plain, varied *Changes) map[slot][]sample {
 		}
 	}
 	return all
+}
+
+// varyingColumns returns the general names of the columns in which any two rows differ. The others need no mask.
+func varyingColumns(pairs [][2]*row) map[string]bool {
+	varying := map[string]bool{}
+	for _, pair := range pairs {
+		for column, value := range pair[0].Values {
+			if value != pair[1].Values[column] {
+				varying[moment.General(column)] = true
+			}
+		}
+	}
+	return varying
 }
 
 func addSamples(to map[slot][]sample, s slot, key string, plain, varied []token) {
@@ -218,7 +251,7 @@ func shiftOf(samples []sample) int64 {
 }
 
 func (o *Changes) namesProcess(text string) bool {
-	return slices.ContainsFunc(digitRun().FindAllString(text, -1), func(number string) bool {
+	return slices.ContainsFunc(digits.All(text, 1), func(number string) bool {
 		id, err := strconv.Atoi(number)
 		return err == nil && slices.Contains(o.Processes, id)
 	})

@@ -9,26 +9,45 @@ const mostCandidates = 200
 
 // pairUp gives each row of a the most similar row of b that has the same key or belongs to the same message.
 func pairUp(a, b []*row) (pairs [][2]*row, onlyA, onlyB []*row) {
-	sameRow := func(x, y *row) bool { return x.was != nil && x.Key == y.Key }
-	sameText := func(x, y *row) bool { return x.text == y.text && x.owner == y.owner }
-	sameOwner := func(x, y *row) bool { return x.owner == y.owner && x.untouched == y.untouched }
+	type group struct {
+		owner, text string
+		untouched   bool
+	}
+	passes := []struct {
+		applies func(*row) bool // to a row of a; nil for all
+		groupOf func(*row) group
+	}{
+		{func(r *row) bool { return r.was != nil }, func(r *row) group { return group{text: r.Key} }},
+		{nil, func(r *row) group { return group{owner: r.owner, text: r.text} }},
+		{nil, func(r *row) group { return group{owner: r.owner, untouched: r.untouched} }},
+	}
 	onlyA, onlyB = slices.Clone(a), slices.Clone(b)
-	for _, fits := range []func(x, y *row) bool{sameRow, sameText, sameOwner} {
+	for _, pass := range passes {
+		groups, taken := map[group][]*row{}, map[*row]bool{}
+		for _, y := range onlyB {
+			groups[pass.groupOf(y)] = append(groups[pass.groupOf(y)], y)
+		}
 		onlyA = slices.DeleteFunc(onlyA, func(x *row) bool {
-			candidates := slices.DeleteFunc(slices.Clone(onlyB), func(y *row) bool { return !fits(x, y) })
-			if len(candidates) == 0 {
+			candidates := groups[pass.groupOf(x)]
+			if len(candidates) == 0 || pass.applies != nil && !pass.applies(x) {
 				return false
 			}
-			best := candidates[closest(x, candidates)]
-			pairs, onlyB = append(pairs, [2]*row{x, best}), slices.DeleteFunc(onlyB, func(y *row) bool { return y == best })
+			i := closest(x, candidates)
+			pairs, taken[candidates[i]] = append(pairs, [2]*row{x, candidates[i]}), true
+			copy(candidates[1:], candidates[:i]) // removes it without moving the many rows behind it
+			groups[pass.groupOf(x)] = candidates[1:]
 			return true
 		})
+		onlyB = slices.DeleteFunc(onlyB, func(y *row) bool { return taken[y] })
 	}
 	return pairs, onlyA, onlyB
 }
 
 // closest returns the index of the first row that has the most in common with r.
 func closest(r *row, others []*row) (best int) {
+	if len(others) == 1 || r.text == others[0].text {
+		return 0
+	}
 	most := -1
 	for i, o := range others[:min(len(others), mostCandidates)] {
 		if score := similarity(r, o); score > most {
@@ -45,7 +64,7 @@ func similarity(a, b *row) (score int) {
 			score += equalColumn
 			continue
 		}
-		x, y := tokensOf(value), tokensOf(b.masked[column])
+		x, y := a.tokensIn(column), b.tokensIn(column)
 		for i := range min(len(x), len(y)) {
 			if x[i].text == y[i].text {
 				score++
@@ -53,6 +72,16 @@ func similarity(a, b *row) (score int) {
 		}
 	}
 	return score
+}
+
+func (r *row) tokensIn(column string) []token {
+	if r.tokens == nil {
+		r.tokens = map[string][]token{}
+	}
+	if _, known := r.tokens[column]; !known {
+		r.tokens[column] = tokensOf(r.masked[column])
+	}
+	return r.tokens[column]
 }
 
 // unmatched returns the rows that others lacks. Unless rows may repeat, equal ones count as often as they occur.

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"maps"
 	"slices"
 )
 
@@ -30,26 +31,40 @@ func (n Noise) LearnPath(looks []*Changes, end *Changes) Noise {
 
 // passingWords returns what some looks have on the way, but not in the end.
 func passingWords(looks []*Changes, end *Changes) map[value]bool {
-	words := wordsIn(looks...)
-	for word := range wordsIn(end) {
+	passing, lasting := valuesIn(looks...), valuesIn(end)
+	maps.DeleteFunc(passing, func(v value, _ bool) bool { return lasting[v] })
+	columns := map[slot]bool{}
+	for v := range passing {
+		columns[v.slot] = true
+	}
+	maps.DeleteFunc(lasting, func(v value, _ bool) bool { return !columns[v.slot] })
+	words := withTokens(passing)
+	for word := range withTokens(lasting) {
 		delete(words, word)
 	}
 	return words
 }
 
-// wordsIn returns the values and their tokens in each column of the new and the changed rows.
-func wordsIn(looks ...*Changes) map[value]bool {
-	words := map[value]bool{}
+// valuesIn returns the values in each column of the new and the changed rows.
+func valuesIn(looks ...*Changes) map[value]bool {
+	values := map[value]bool{}
 	for _, o := range looks {
 		for p, table := range o.Tables {
 			for _, r := range table.After {
 				for column, text := range r.Values {
-					words[value{firstSlot(p, column), text}] = true
-					for _, t := range tokensOf(text) {
-						words[value{firstSlot(p, column), t.text}] = true
-					}
+					values[value{firstSlot(p, column), text}] = true
 				}
 			}
+		}
+	}
+	return values
+}
+
+func withTokens(values map[value]bool) map[value]bool {
+	words := maps.Clone(values)
+	for v := range values {
+		for _, t := range tokensOf(v.text) {
+			words[value{v.slot, t.text}] = true
 		}
 	}
 	return words

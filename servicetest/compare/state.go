@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/mqlab/mqlab/internal/digits"
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/sandbox/store"
 )
@@ -17,10 +19,11 @@ type row struct {
 	store.Row
 	place     TableID
 	metadata  Metadata
-	was       map[string]string // the values in the snapshot; nil for a new row
-	untouched bool              // the run has left it as it was, or as its seed has made it
-	masked    map[string]string // the compared columns
-	text      string            // all of masked
+	was       map[string]string  // the values in the snapshot; nil for a new row
+	untouched bool               // the run has left it as it was, or as its seed has made it
+	masked    map[string]string  // the compared columns
+	text      string             // all of masked
+	tokens    map[string][]token // of masked, as far as they were needed
 	ids       []marked[string]
 	times     []marked[time.Time]
 	mentions  []string // the numbers of messages
@@ -51,11 +54,24 @@ type state struct {
 }
 
 // numberSet holds the numbers of the messages in two runs.
-type numberSet map[string]bool
+type numberSet struct {
+	has      map[string]bool
+	shortest int
+}
+
+func numbersOf(runs ...*Changes) numberSet {
+	s := numberSet{has: map[string]bool{}, shortest: math.MaxInt32}
+	for _, o := range runs {
+		for _, number := range o.Numbers {
+			s.has[number], s.shortest = true, min(s.shortest, len(number))
+		}
+	}
+	return s
+}
 
 // in returns the numbers that a text mentions.
 func (s numberSet) in(text string) []string {
-	return slices.DeleteFunc(digitRun().FindAllString(text, -1), func(n string) bool { return !s[n] })
+	return slices.DeleteFunc(digits.All(text, s.shortest), func(n string) bool { return !s.has[n] })
 }
 
 func (s *state) namesMessage(text string) bool { return len(s.numbers.in(text)) > 0 }
@@ -69,11 +85,8 @@ func (s *state) all() (rows []*row) {
 
 // stateOf prepares a run for its comparison with another.
 func (n Noise) stateOf(o, other *Changes) *state {
-	s := &state{Changes: o, rows: map[TableID][]*row{}, byID: map[string][]*row{}, numbers: numberSet{}}
+	s := &state{Changes: o, rows: map[TableID][]*row{}, byID: map[string][]*row{}, numbers: numbersOf(o, other)}
 	m := masker{Noise: n, run: o, numbers: s.numbers, shifted: !slices.Equal(o.Offsets, other.Offsets)}
-	for _, number := range slices.Concat(o.Numbers, other.Numbers) {
-		s.numbers[number] = true
-	}
 	for _, p := range placesOf(o, other) {
 		if slices.Contains(n.uneven, slot{TableID: p}) {
 			continue
@@ -102,9 +115,13 @@ func rowsOf(p TableID, t, other Table) (rows []*row) {
 	for i, m := range t.Metadata {
 		rows[i].metadata = m
 	}
+	changed := map[string]bool{}
+	for _, r := range other.After {
+		changed[r.Key] = true
+	}
 	for _, r := range store.Without(other.Before, t.Before) {
 		rows = append(rows, &row{Row: r, place: p, untouched: true})
-		if r.Key != "" && slices.ContainsFunc(other.After, func(o store.Row) bool { return o.Key == r.Key }) {
+		if r.Key != "" && changed[r.Key] {
 			rows[len(rows)-1].was = r.Values
 		}
 	}
@@ -149,20 +166,30 @@ type masker struct {
 }
 
 func (m masker) mask(r *row) {
-	r.masked = map[string]string{}
+	r.masked = make(map[string]string, len(r.Values))
+	var text strings.Builder
 	for _, column := range slices.Sorted(maps.Keys(r.Values)) {
-		r.mentions = append(r.mentions, m.numbers.in(column+" "+r.Values[column])...)
+		r.mentions = append(append(r.mentions, m.numbers.in(column)...), m.numbers.in(r.Values[column])...)
 		switch s := firstSlot(r.place, column); {
 		case m.Exempt(r.place, column), slices.Contains(m.uneven, s), m.background.changes(r, column):
 		case m.shifted && m.offsets[s]:
 		default:
 			r.masked[column] = m.maskValue(r, column)
+			writeField(&text, column)
+			writeField(&text, r.masked[column])
 		}
 	}
-	r.text = fmt.Sprintf("%q", r.masked)
+	r.text = text.String()
 	if distinct := slices.Compact(slices.Sorted(slices.Values(r.mentions))); len(distinct) == 1 {
 		r.owner = distinct[0]
 	}
+}
+
+// writeField adds a text that no other sequence of texts can imitate.
+func writeField(to *strings.Builder, text string) {
+	const separator = "\x01"
+	to.WriteString(strings.ReplaceAll(text, separator, separator+separator))
+	to.WriteString(separator + ",")
 }
 
 func (m masker) maskValue(r *row, column string) string {
@@ -171,6 +198,9 @@ func (m masker) maskValue(r *row, column string) string {
 	}
 	var masked strings.Builder
 	value, done, s := r.Values[column], 0, firstSlot(r.place, column)
+	if !m.maskedColumns[s] && !mayHaveTime(value) {
+		return value
+	}
 	for _, t := range tokensOf(value) {
 		covered := m.cover(r, s, column, t.text)
 		if covered {
@@ -185,7 +215,7 @@ func (m masker) maskValue(r *row, column string) string {
 // cover reports whether a token is masked, and keeps it for the checks of times and IDs.
 func (m masker) cover(r *row, s slot, column, text string) bool {
 	mask := m.masks[s]
-	exempt := slices.Contains(mask.same, text) || r.name() != "" && slices.Contains(mask.keys, r.name())
+	exempt := mask.same[text] || len(mask.keys) > 0 && r.name() != "" && mask.keys[r.name()]
 	if t, isTime := timeOf(text, m.run.Began); isTime && (mask.kind == aTime || m.isToday(t)) {
 		r.times = append(r.times, marked[time.Time]{s, column, t})
 		return true

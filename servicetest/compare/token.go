@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mqlab/mqlab/internal/digits"
 	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/sandbox/store"
@@ -22,11 +23,22 @@ var (
 	// wordToken keeps a random ID in one piece, whichever signs it happens to have.
 	wordToken = lazy.Regexp(`[A-Za-z0-9+/]{20,}[\w=-]*|-?\d+\.\d+(e[+-]?\d+)?|[\pL\pN_-]+`)
 	uuid      = lazy.Regexp(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
-	digitRun  = lazy.Regexp(`\d+`)
 	plainWord = lazy.Regexp(`^([A-Z_-]+|([A-Z]?[a-z_-]{2,})+)$`)
 )
 
-const digits = "0123456789"
+const allDigits = "0123456789"
+
+// mayHaveTime rules out most texts cheaply. A time has a long number, or a separator between digits.
+func mayHaveTime(text string) bool {
+	const unixTime = 10 // digits
+	for from, to := range digits.Runs(text, 1) {
+		isSeparated := to+1 < len(text) && strings.IndexByte("-/:.", text[to]) >= 0 && strings.IndexByte(allDigits, text[to+1]) >= 0
+		if to-from >= unixTime || isSeparated {
+			return true
+		}
+	}
+	return false
+}
 
 func tokensOf(value string) (tokens []token) {
 	done := 0
@@ -36,7 +48,11 @@ func tokensOf(value string) (tokens []token) {
 			tokens = append(tokens, token{value[from:to], from, to})
 		}
 	}
-	for _, at := range timeToken().FindAllStringIndex(value, -1) {
+	var times [][]int
+	if mayHaveTime(value) {
+		times = timeToken().FindAllStringIndex(value, -1)
+	}
+	for _, at := range times {
 		addWords(at[0])
 		tokens, done = append(tokens, token{value[at[0]:at[1]], at[0], at[1]}), at[1]
 	}
@@ -57,7 +73,7 @@ func firstSlot(p TableID, column string) slot {
 }
 
 func (s slot) next(t token, masked bool) slot {
-	if masked || strings.ContainsAny(t.text, digits) {
+	if masked || strings.ContainsAny(t.text, allDigits) {
 		s.distance++
 	} else {
 		s.after, s.distance = t.text, 0
@@ -77,7 +93,7 @@ func timeOf(text string, now time.Time) (_ time.Time, ok bool) {
 		}
 		return time.Time{}, false
 	}
-	if timeToken().FindString(text) != text || text == "" {
+	if !mayHaveTime(text) || timeToken().FindString(text) != text {
 		return time.Time{}, false
 	}
 	// A program keeps its time zone, so the zone plays no part in a difference.
@@ -93,7 +109,7 @@ func timeOf(text string, now time.Time) (_ time.Time, ok bool) {
 
 // serialOf returns the number at the end of a token, as in INV-0017.
 func serialOf(text string) (int64, bool) {
-	n, err := strconv.ParseInt(text[len(strings.TrimRight(text, digits)):], 10, 64)
+	n, err := strconv.ParseInt(text[len(strings.TrimRight(text, allDigits)):], 10, 64)
 	return n, err == nil
 }
 
@@ -105,7 +121,7 @@ func looksGenerated(text string) bool {
 	if timeToken().FindString(text) == text {
 		return false
 	}
-	if strings.Trim(text, digits+"-.") == "" {
+	if strings.Trim(text, allDigits+"-.") == "" {
 		whole, _, _ := strings.Cut(text, ".")
 		return len(whole) >= 2*shortestID
 	}

@@ -32,6 +32,9 @@ type Catalog struct {
 	ours    func(text string) bool
 	message string
 
+	generalized sync.Once
+	general     string // see generalMessage
+
 	mu        sync.Mutex          // is never held during a read
 	values    map[string][]*Value // by their first word
 	inNames   map[string]bool     // the general forms of the values that the program has put into names

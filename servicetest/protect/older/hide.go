@@ -67,17 +67,21 @@ func (c *Catalog) isTelling(v *Value) bool {
 
 // mayBeCopied reports whether a whole value is that of an older row, or may be that of a row that was never read.
 func (c *Catalog) mayBeCopied(value string) bool {
-	if trivial().MatchString(value) || c.inMessage(value) || c.ours(value) {
-		return false
-	}
-	value = strings.TrimFunc(value, separates)
+	bare := strings.TrimFunc(value, separates)
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.partial || slices.ContainsFunc(c.values[word().FindString(value)], func(v *Value) bool { return v.Text == value })
+	isOlder := c.partial || slices.ContainsFunc(c.values[word().FindString(bare)], func(v *Value) bool { return v.Text == bare })
+	c.mu.Unlock()
+	return isOlder && !trivial().MatchString(value) && !c.inMessage(value) && !c.ours(value)
 }
 
 func (c *Catalog) mayBePrivate(text string) bool {
 	return IsText(text) && !constant().MatchString(text) && !c.inMessage(text)
+}
+
+// generalMessage is slow for a large message, and most tests never need it.
+func (c *Catalog) generalMessage() string {
+	c.generalized.Do(func() { c.general = moment.General(strings.ReplaceAll(c.message, scenario.Placeholder, "0")) })
+	return c.general
 }
 
 func (c *Catalog) inMessage(text string) bool {
@@ -85,7 +89,7 @@ func (c *Catalog) inMessage(text string) bool {
 	if general == "#" { // a code such as an IBAN would match any number
 		return strings.Contains(c.message, text) || strings.Contains(text, scenario.UUIDMiddle)
 	}
-	return strings.Contains(moment.General(strings.ReplaceAll(c.message, scenario.Placeholder, "0")), general)
+	return strings.Contains(c.generalMessage(), general)
 }
 
 // HideValue is Hide for a value from a store, which it hides however it looks. A view or a trigger may have copied it
