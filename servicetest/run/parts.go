@@ -128,7 +128,9 @@ func (r *running) inspect(ctx context.Context, i *ledger.Instance, m moment.Mome
 	r.watchChange(ctx, m)
 	if m.Verb != moment.Publish {
 		r.Injector.HoldForRace(ctx, i, m)
-		working := ledger.Read(r.Ledger, func(records *ledger.Records) bool { return i.Ready && len(records.Trials[0].Messages) > 0 })
+		working := ledger.Read(r.Ledger, func(records *ledger.Records) bool { // a fault for the first message has no lead-in
+			return i.Ready && slices.ContainsFunc(records.Trials, func(t *ledger.Trial) bool { return len(t.Messages) > 0 })
+		})
 		r.Done.Note(ctx, m, data, ops, working || m.Numbers != nil)
 		r.Clock.NoteRequest(i, m, ops)
 		r.noteUpkeep(i, m, ops)
