@@ -21,7 +21,7 @@ type Sample struct {
 	Body       string  `json:"body,omitempty" jsonschema:"the body"`
 	BodyBase64 string  `json:"body-base64,omitempty" jsonschema:"instead of body: a binary body"`
 	Tombstone  bool    `json:"tombstone,omitempty" jsonschema:"the record of Kafka has no body, not even an empty one"`
-	Position   int     `json:"position,omitempty" jsonschema:"its place among the messages of its producer, from 1"`
+	Position   int     `json:"position,omitempty" jsonschema:"its place among the messages that its producer sends on this way, from 1"`
 }
 
 // New returns a sample without headers.

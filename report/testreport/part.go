@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/report"
 	"github.com/mqlab/mqlab/scenario"
@@ -79,7 +80,7 @@ func (p part) settings() []facet {
 		{"the command", general(test.Subject()...)},
 		{"the message", general(sc.Message, sc.Send, test.Request)},
 		{"--key", general(sc.Key)}, {"--header", general(sc.Headers...)}, {"--next", laterMessages(test.Next)},
-		{"the route", general(test.Flags()...)}, {"--sample", crc32.ChecksumIEEE([]byte(moment.General(fmt.Sprint(test.Samples))))},
+		{"the route", general(test.Flags()...)}, {"--sample", samplesOf(test.Samples)},
 		{"--seed", queries([]string{sc.Seed})}, {"--mock", general(test.Mocks...)}, {"--idempotency-key", set(test.KeyNames)},
 		{"the probes", queries(test.Probes())}, {"--invariant", queries(test.Invariants)},
 		{"--ignore", general(test.Ignore...)}, {"--ignore-events", general(test.IgnoreEvents...)},
@@ -90,6 +91,14 @@ func (p part) settings() []facet {
 		{"--stop-signal", test.StopSignal}, {"--stop-grace", test.StopGrace.Std()}, {"--real-time", test.RealTime},
 		{"--settle", sc.Settle.Std()}, {"--wait", test.Wait.Std()}, {"--outage", test.Outage.Std()},
 	}
+}
+
+// samplesOf sums up some samples. Those of a producer may have other IDs in each part.
+func samplesOf(samples []message.Sample) any {
+	if len(samples) > 0 && samples[0].Position > 0 {
+		return len(samples)
+	}
+	return crc32.ChecksumIEEE(fmt.Append(nil, samples))
 }
 
 // work returns the statements that change data about a message, both when it comes alone and for all of a batch.

@@ -278,6 +278,7 @@ func (t *Test) shortcuts() (s sentences) {
 	}
 	s.add(choice.Part.Count > 0, "part %d/%d, for mqlab merge", choice.Part.Index, choice.Part.Count)
 	s.add(c.Interrupted && !c.OverBudget, "interrupted, so the result is provisional")
+	s.add(c.Interrupted && left[history.EndedEarly] > 0, "%s did not run", count(left[history.EndedEarly], "planned fault"))
 	s.add(c.OverBudget, "--budget %s ran out before the final check had ended", choice.Budget)
 	for _, reason := range []string{history.LeftOutByBudget, history.LeftOutByFailFast} {
 		s.add(left[reason] > 0, "%s %s", faults(left[reason]), reason)

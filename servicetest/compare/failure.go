@@ -14,7 +14,10 @@ type value struct {
 
 func valueOf(r *row, column string) value {
 	text := r.masked[column]
-	return value{firstSlot(r.place, column), moment.General(text[:min(len(text), longestShown)])}
+	if len(text) <= longestShown { // a longer one is a document, and no state
+		text = moment.General(text)
+	}
+	return value{firstSlot(r.place, column), text}
 }
 
 // OnlyRecords reports whether some failed requests have left nothing but a record of their failure, such as an order in

@@ -1,8 +1,10 @@
 package discover
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -44,10 +46,13 @@ func (d *diary) begin() { d.write(func(e *entry) { *e = entry{} }) }
 func (d *diary) changed(m moment.Moment) {
 	switch {
 	case m.Verb == moment.Publish:
-		d.write(func(e *entry) { e.changes, e.steps = true, append(e.steps, "publish "+m.Target) })
+		d.write(func(e *entry) { e.changes, e.steps = true, append(e.steps, "publish "+moment.General(m.Target)) })
 	case !m.Changes(), m.Datagram, moment.IsLog(m.Target):
 	case (m.SQL || m.MongoDB) && !m.Commits():
 		d.write(func(e *entry) { e.changes, e.steps = true, append(e.steps, m.Operation) })
+	case m.Redis && !m.Opaque: // a script is sent as its text once, and then as its digest
+		command, _, _ := strings.Cut(cmp.Or(m.Title, m.Text), " ")
+		d.write(func(e *entry) { e.changes, e.steps = true, append(e.steps, command) })
 	default: // its place shows in the stores
 		d.write(func(e *entry) { e.changes = true })
 	}

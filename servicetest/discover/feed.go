@@ -10,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/sandbox/probe"
 	"github.com/mqlab/mqlab/sandbox/store"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/servicetest/history"
@@ -22,8 +23,8 @@ import (
 const (
 	afterAck     = 50 * time.Millisecond
 	afterHalf    = 300 * time.Millisecond // it has either acknowledged the sample or changed something
-	undelivered  = 2 * time.Second
-	longestWait  = 20 * time.Second // for a batch that a timer ends, or for the partitions of a group
+	unanswered   = 2 * time.Second        // the delivery or the ack has not come
+	longestWait  = 20 * time.Second       // for a batch that a timer ends, or for the partitions of a group
 	shiftedStart = 370 * time.Millisecond
 )
 
@@ -37,14 +38,17 @@ type Survey struct {
 }
 
 // Survey shows which way each sample takes through the program. tested is the queue or topic that the user has named, if any.
-// The sandbox must have a broker.
-func (p Program) Survey(ctx context.Context, d brokers.Driver, tested string) (s Survey, err error) {
+// limit bounds the time, unless it is 0. The sandbox must have a broker.
+func (p Program) Survey(ctx context.Context, d brokers.Driver, tested string, limit time.Duration) (s Survey, err error) {
 	saved, err := p.box.Save(ctx)
 	if err != nil {
 		return s, err
 	}
 	defer func() { err = errors.Join(err, saved.Close()) }()
 	f := feeding{Program: p, driver: d, tested: tested, looks: true}
+	if limit > 0 {
+		f.end = time.Now().Add(limit)
+	}
 	if s, err = f.all(ctx); err != nil || s.Blind != "" || !pathsDiffer(s.Traces) {
 		return s, err
 	}
@@ -85,6 +89,7 @@ type feeding struct {
 	tested string
 	looks  bool          // at the stores, after each sample
 	pause  time.Duration // before the first sample
+	end    time.Time     // may be zero
 }
 
 func (f feeding) all(ctx context.Context) (s Survey, err error) {
@@ -103,25 +108,36 @@ func (f feeding) all(ctx context.Context) (s Survey, err error) {
 }
 
 func (f feeding) each(ctx context.Context, running subscribed, targets []string) (traces []Trace, blind string, _ error) {
-	traces, deadEnds := make([]Trace, len(targets)), map[[4]string]bool{}
+	type way struct {
+		to string
+		message.Route
+	}
+	traces, isRead, expectsAck := make([]Trace, len(targets)), map[way]bool{}, true
 	before, err := f.look(ctx)
 	for i := 0; i < len(targets) && err == nil; i++ {
-		way := scenario.WayOf(f.Samples[i])
-		if targets[i] == "" || deadEnds[way] {
+		sample := f.Samples[i]
+		wasRead, known := isRead[way{sample.To, sample.Route}]
+		if targets[i] == "" || known && !wasRead {
 			continue
 		}
-		running.watcher.guard.diary.begin()
+		if !f.end.IsZero() && time.Now().After(f.end) {
+			return nil, "--budget has left no time for each sample", nil
+		}
 		if err := f.send(ctx, running, i, targets[i]); err != nil {
 			return nil, "", fmt.Errorf("send sample %d: %w", i+1, err)
 		}
-		if !running.await(ctx, longestWait, running.isDone) {
+		if !running.await(ctx, longestWait, func() bool { return running.isDone(expectsAck) }) {
 			return nil, fmt.Sprintf("the program has not finished sample %d", i+1), ctx.Err()
 		}
 		e, after := running.watcher.guard.diary.read(), before
-		if deadEnds[way] = e.from == nil; e.changes {
+		if isMeant := wasRead || sample.To == targets[i] && sample.Tag == ""; e.from == nil && isMeant {
+			e.from = []string{targets[i]} // it must not pass for the message of another service
+		}
+		isRead[way{sample.To, sample.Route}], expectsAck = e.from != nil, expectsAck && e.inHand == 0
+		if e.changes {
 			after, err = f.look(ctx)
 		}
-		traces[i], before = traceOf(f.Samples[i], e, changedPlaces(before, after, f.Test)), after
+		traces[i], before = traceOf(sample, e, changedPlaces(before, after, f.Test)), after
 	}
 	return traces, "", err
 }
@@ -135,7 +151,12 @@ func (f feeding) look(ctx context.Context) (store.Difference, error) {
 
 // send takes it for no error if the broker has no way for a sample, which may be meant for another service.
 func (f feeding) send(ctx context.Context, running subscribed, i int, to string) error {
-	sc := &scenario.Scenario{Seed: f.Seed, Destination: brokers.Named(f.driver, to), Test: &scenario.Test{Route: f.Route, Samples: f.Samples[i : i+1]}}
+	seeded := (&scenario.Scenario{Seed: f.Seed}).Generate("", int64(i+1)).At(time.Now())
+	if err := probe.Write(ctx, seeded.Seed); err != nil {
+		return err
+	}
+	running.watcher.guard.diary.begin()
+	sc := &scenario.Scenario{Destination: brokers.Named(f.driver, to), Test: &scenario.Test{Route: f.Route, Samples: f.Samples[i : i+1]}}
 	control, _ := f.box.Broker()
 	err := sources.SendSample(ctx, sources.Config{Scenario: sc, Driver: f.driver, Broker: control, Supplier: running.supplier}, int64(i+1))
 	if errors.Is(err, brokers.ErrRefused) || errors.As(err, new(history.Obstacle)) {
@@ -161,17 +182,20 @@ func (s subscribed) await(ctx context.Context, most time.Duration, done func() b
 	return true
 }
 
-// isDone reports whether the program has finished the latest sample, or has not got it.
-func (s subscribed) isDone() bool {
+// isDone reports whether the program has finished the latest sample, or has not got it. expectsAck is false for a program
+// that acknowledges by a timer.
+func (s subscribed) isDone(expectsAck bool) bool {
 	e := s.watcher.guard.diary.read()
 	idle, _ := s.process.Idle()
 	switch silence, settled := time.Since(e.latest), e.inHand == 0; {
 	case !idle:
 		return false
 	case e.from == nil:
-		return silence > undelivered
+		return silence > unanswered
 	case settled && e.changes:
 		return silence > afterAck
+	case !settled && expectsAck:
+		return e.changes && silence > unanswered
 	default:
 		return (settled || e.changes) && silence > afterHalf
 	}

@@ -1,9 +1,12 @@
 package discover
 
 import (
+	"bytes"
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/mqlab/mqlab/internal/message"
 )
 
 // Kind is a destination together with the path that its messages take. Its numbers are indexes of Survey.Samples.
@@ -14,7 +17,7 @@ type Kind struct {
 }
 
 // Kinds sorts the samples that have reached the program, in the order of the first of each kind. workless lists those that
-// have changed nothing, although others from their queue or topic have.
+// have changed nothing, although others from their queue or topic have, and that repeat no earlier body.
 func (s Survey) Kinds() (kinds []Kind, workless []int) {
 	at := map[string]int{}
 	for i, t := range s.Traces {
@@ -22,7 +25,10 @@ func (s Survey) Kinds() (kinds []Kind, workless []int) {
 		switch k, known := at[t.path()]; {
 		case t.From == nil:
 		case len(t.Work) == 0 && slices.ContainsFunc(s.Traces, worksToo):
-			workless = append(workless, i)
+			isRepeated := func(o message.Sample) bool { return bytes.Equal(o.RawBody(), s.Samples[i].RawBody()) }
+			if !slices.ContainsFunc(s.Samples[:i], isRepeated) {
+				workless = append(workless, i)
+			}
 		case known:
 			kinds[k].Samples = append(kinds[k].Samples, i)
 		default:

@@ -46,6 +46,7 @@ func TestKinds(t *testing.T) {
 		"without work, or for another service": {
 			surveyOf("q | paid e1 | sales", "q | viewed e2 |", " | shipped e3 |"), "[0][] [1]",
 		},
+		"a repetition that is skipped":  {surveyOf("q | paid e1 | sales", "q | paid e1 |"), "[0][] []"},
 		"no sample of a queue has work": {surveyOf("q | e1 |", "q | e2 |"), "[0 1][] []"},
 	} {
 		kinds, workless := c.survey.Kinds()
@@ -72,7 +73,7 @@ func TestOnlyRelatedKindsInDifferentQueuesOvertakeEachOther(t *testing.T) {
 func TestATraceHasNoWordOfItsSample(t *testing.T) {
 	t.Parallel()
 	work := func(user string) string {
-		e := entry{from: []string{"q"}, steps: []string{"publish events/" + user}}
+		e := entry{from: []string{"q"}, steps: []string{"HSET"}}
 		return traceOf(message.Sample{Body: `{"user": "` + user + `"}`}, e, []place{{name: "cart:" + user, isFree: true}}).path()
 	}
 	if work("ada") != work("bob") {

@@ -52,11 +52,11 @@ const lastWrites = 3 * time.Second
 // the producer's data, if it has written any, and an empty broker.
 func (p Program) Produce(ctx context.Context, d brokers.Driver) (published []message.Sample, wrote bool, err error) {
 	wrote, err = p.runProducer(ctx, d, Recording{Take: func(s message.Sample) {
-		if s.Position = len(published) + 1; len(published) < mostMessages {
+		if len(published) < mostMessages {
 			published = append(published, s)
 		}
 	}})
-	return published, wrote, err
+	return scenario.Number(published), wrote, err
 }
 
 // Inside returns the program in a sandbox.
@@ -94,10 +94,8 @@ func (p Program) Reproduce(ctx context.Context, d brokers.Driver, samples []mess
 			if len(again) < mostMessages {
 				again = append(again, s)
 			}
-			if completed.Load() == nil && len(again) >= len(samples) {
-				if _, complete := scenario.Renew(samples, again); complete {
-					completed.Store(new(time.Now()))
-				}
+			if completed.Load() == nil && len(again) >= len(samples) && scenario.Suffices(samples, again) {
+				completed.Store(new(time.Now()))
 			}
 		},
 		Enough: func() bool { return completed.Load() != nil && time.Since(*completed.Load()) > lastWrites },

@@ -1,4 +1,4 @@
-// Package discover starts a program without giving it a message, to learn its broker and its subscriptions.
+// Package discover starts a program before its test, to learn its broker, its subscriptions and its kinds of message.
 package discover
 
 import (

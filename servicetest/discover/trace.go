@@ -17,7 +17,7 @@ import (
 // Trace is the way of a sample through a program.
 type Trace struct {
 	From   []string // the queues or topics that have delivered it or its consequences, in that order; nil if none has
-	Work   []string // the statements, the events and the changed places, sorted and without the sample's own words
+	Work   []string // the statements, the events and the changed places, sorted and without the sample's own IDs
 	Places []string // the names of those places
 }
 
@@ -67,12 +67,7 @@ func traceOf(s message.Sample, e entry, places []place) (t Trace) {
 			t.From = append(t.From, from)
 		}
 	}
-	for _, step := range e.steps {
-		if to, isEvent := strings.CutPrefix(step, moment.Publish); isEvent {
-			step = moment.Publish + general(to)
-		}
-		t.Work = append(t.Work, step)
-	}
+	t.Work = e.steps
 	for _, p := range places {
 		if p.isFree {
 			p.name = general(p.name)

@@ -138,6 +138,9 @@ type Course struct {
 // Subscriptions says for each queue or topic of the program whether it has got a message.
 type Subscriptions map[string]bool
 
+// InGroup names the subscription of a further group to the tested topic.
+func InGroup(topic, group string) string { return topic + "/" + group }
+
 // Unfed returns the subscriptions that have got no message: those that the user has not excluded, and the others.
 func (h *History) Unfed() (open, excluded []string) {
 	for _, name := range slices.Sorted(maps.Keys(h.Course.Subscriptions)) {

@@ -34,6 +34,9 @@ func (w Watcher) Subscribed(sub wire.Subscription) {
 			r.SubscribedToSource(sub)
 		case sub.To == w.ledger.Source.Name:
 			r.Contact.Elsewhere, r.Contact.OtherGroup = sub.To, sub.By
+			if sub.Standby && w.ledger.Source.Commits { // the proxy gives that group no partition
+				r.Contact.Handlers[history.InGroup(sub.To, sub.By)] = true
+			}
 		case !sub.Implicit:
 			r.Contact.Elsewhere = cmp.Or(r.Contact.Elsewhere, sub.To)
 		}

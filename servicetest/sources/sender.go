@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/observe/launch"
@@ -132,5 +131,5 @@ func (s *sender) close(ctx context.Context) {
 func SendSample(ctx context.Context, c Config, number int64) error {
 	s := &sender{Config: &c, producers: map[string]brokers.Producer{}}
 	defer s.close(ctx)
-	return s.send(ctx, Parcel{Fixture: c.Scenario.WithSample(c.Scenario.Generate("", number).At(time.Now()), 0)}, 0)
+	return s.send(ctx, Parcel{Fixture: c.Scenario.WithSample(c.Scenario.Generate("", number), 0)}, 0)
 }

@@ -39,7 +39,9 @@ func (a *Tester) compareAccepted(f *testFlags, runs []report.Run) {
 	}
 	var findings []*evidence.Finding
 	for _, r := range runs {
-		findings = append(findings, r.Report.Finding)
+		if r.Report != nil { // a kind of message may have no verdict
+			findings = append(findings, r.Report.Finding)
+		}
 	}
 	say := func(format string, lines []string) {
 		if lines != nil {

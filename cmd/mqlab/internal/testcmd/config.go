@@ -117,7 +117,12 @@ func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) (
 		return f, nil
 	}
 	f.DryByFile = f.Dry && !given.Changed("dry")
-	err := cmp.Or(f.readSamples(), f.choose()) // the file decides on the product
+	err := f.readSamples()
+	if hasSource := f.queue+f.topic != ""; hasSource || !f.needsSurvey() { // the file decides on the product
+		err = cmp.Or(err, f.choose())
+	} else if slices.ContainsFunc(products.Drivers(), f.names) {
+		f.driver = f.possibleProduct()
+	}
 	given.Visit(func(flag *pflag.Flag) { err = errors.Join(err, override(flags.Lookup(flag.Name), flag)) })
 	switch {
 	case err != nil:
@@ -125,7 +130,6 @@ func readTest(test source.Entry, given *pflag.FlagSet, wrong *source.Mistakes) (
 	case !f.needsSurvey():
 		return f, f.complete()
 	}
-	f.driver = nil // the survey may find another
 	standIn, err := f.standIn()
 	standIn.unsurveyed = &unsurveyed{f, flags}
 	return standIn, err

@@ -58,6 +58,7 @@ type testFlags struct {
 	// unsurveyed is set for the stand-in of a test in the configuration file.
 	unsurveyed  *unsurveyed
 	untested    []string // see history.Setup
+	isPart      bool     // of a whole test
 	wholeReport string   // the file of --report, if this part of the test has its own
 	about       string   // says which part of a whole test this is
 

@@ -14,9 +14,11 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/report/secret"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/discover"
+	"github.com/mqlab/mqlab/servicetest/history"
 )
 
 // This file turns a test with samples of several kinds into a test for each kind.
@@ -63,58 +65,71 @@ func (l *learner) takeKinds(d brokers.Driver, r searchResult) error {
 	case len(all) == 0:
 		return l.choose(d, s.Found)
 	}
-	samples := l.samplesOf(r)
+	samples, needsProducer := l.samplesOf(r)
 	for i, k := range all {
-		f.kinds = append(f.kinds, f.kindOf(d, s, k, samples))
-		f.kinds[i].untested = f.unordered(s, k, all[:i])
+		for _, sub := range f.readersOf(s, k) {
+			own := f.kindOf(d, s, k, sub, samples)
+			own.untested = f.unordered(s, k, all[:i])
+			f.kinds = append(f.kinds, own)
+		}
 	}
 	f.kinds[0].untested = append(f.kinds[0].untested, untested(s, workless)...)
-	if f.recorded.Producer = f.producer(); !r.Produced {
+	if f.recorded.Producer = f.producer(); !needsProducer {
 		f.recorded.Producer = nil
 	}
 	l.noteKinds(s, all)
-	if isWhole := len(all) == 1 && f.sample != "" && f.queue+f.topic == ""; isWhole {
-		return l.set(flagsOf(d, subscriptionTo(s, all[0].From[0]))...)
+	if isWhole := len(f.kinds) == 1 && f.sample != "" && f.queue+f.topic == ""; isWhole {
+		return l.set(flagsOf(d, f.readersOf(s, all[0])[0])...)
 	}
 	return nil
 }
 
-// samplesOf returns the samples of a survey as a test keeps them. Those of a file may refer to variables.
-func (l *learner) samplesOf(r searchResult) []message.Sample {
-	if l.test.messagesFrom != "" {
-		return r.Samples
+// samplesOf returns the samples of a survey as a test keeps them, and whether their producer must run again. Those of a file
+// may refer to variables. Those of a command lose the secrets in their bodies, because the test saves them.
+func (l *learner) samplesOf(r searchResult) (samples []message.Sample, needsProducer bool) {
+	if l.test.messagesFrom == "" {
+		samples = l.test.surveyedSamples()
+		for i := range samples {
+			samples[i].Position = r.Samples[i].Position
+		}
+		return samples, r.Produced
 	}
-	samples := l.test.surveyedSamples()
-	for i := range samples {
-		samples[i].Position = r.Samples[i].Position
+	samples, needsProducer = slices.Clone(r.Samples), r.Produced
+	for i, hidden := range secret.ReferInSamples(&scenario.Test{Samples: r.Samples}, Surroundings(), nil).Samples {
+		s := &samples[i]
+		needsProducer = needsProducer || hidden.Body != s.Body || hidden.BodyBase64 != s.BodyBase64
+		s.Body, s.BodyBase64 = secret.StandIn(hidden.Body, func(string) (string, bool) { return "", false }), hidden.BodyBase64
 	}
-	return samples
+	return samples, needsProducer
 }
 
-func (f *testFlags) kindOf(d brokers.Driver, s discover.Survey, k discover.Kind, samples []message.Sample) kind {
+func (f *testFlags) kindOf(d brokers.Driver, s discover.Survey, k discover.Kind, sub wire.Subscription, samples []message.Sample) kind {
 	pick := func(indexes []int) (picked []message.Sample) {
 		for _, i := range indexes {
 			picked = append(picked, samples[i])
 		}
 		return picked
 	}
-	sub := subscriptionTo(s, cmp.Or(f.queue+f.topic, k.From[0]))
-	own := kind{samples: pick(k.Samples), earlier: pick(k.Earlier), create: f.toCreate(s.Found, sub), feeds: k.From}
+	own := kind{samples: withoutRepetitions(pick(k.Samples)), earlier: pick(k.Earlier), create: f.toCreate(s.Found, sub)}
+	own.feeds = append(slices.Clip(k.From), history.InGroup(sub.To, sub.By))
 	if own.queue = sub.To; !readsQueue(d) {
-		own.queue, own.topic, own.group = "", sub.To, cmp.Or(f.group, sub.By)
+		own.queue, own.topic, own.group = "", sub.To, sub.By
 	}
-	own.about = fmt.Sprintf("%d message(s) like sample %d, from %s", len(k.Samples), k.Samples[0]+1, sub.To)
+	own.about = fmt.Sprintf("%d message(s) like sample %d, from %s", len(own.samples), k.Samples[0]+1, sub.To)
 	if k.Places != nil {
 		own.about += "; they change " + strings.Join(k.Places, ", ")
 	}
 	return own
 }
 
-func subscriptionTo(s discover.Survey, name string) wire.Subscription {
-	if i := slices.IndexFunc(s.Subscriptions, func(sub wire.Subscription) bool { return sub.To == name }); i >= 0 {
-		return s.Subscriptions[i]
+// readersOf returns the subscriptions that a kind is tested for. Several groups may read one topic.
+func (f *testFlags) readersOf(s discover.Survey, k discover.Kind) []wire.Subscription {
+	wanted := wire.Subscription{To: cmp.Or(f.queue+f.topic, k.From[0]), By: f.group}
+	readers := slices.DeleteFunc(slices.Clone(s.Subscriptions), func(sub wire.Subscription) bool { return sub.To != wanted.To })
+	if len(readers) == 0 || wanted.By != "" {
+		return []wire.Subscription{wanted}
 	}
-	return wire.Subscription{To: name}
+	return readers
 }
 
 func namesOf(subscriptions []wire.Subscription) (names []string) {
@@ -209,6 +224,7 @@ func (f *testFlags) withoutLastMessage() *testFlags {
 	shorter := *f
 	last := f.next[len(f.next)-1]
 	shorter.next, shorter.Exclude = f.next[:len(f.next)-1], append(slices.Clip(f.Exclude), last.Queue+last.Topic)
+	shorter.probes, shorter.events, shorter.invariants = []string{string(scenario.ProbeState)}, nil, nil // they are about the whole
 	shorter.rename(fmt.Sprintf("%s-up-to-%d", f.name, len(f.next)))
 	shorter.about = fmt.Sprintf("the life cycle without message %d, which removes all of its work", len(f.next)+1)
 	return &shorter

@@ -42,10 +42,13 @@ func (a *Tester) learn(ctx context.Context, f *testFlags, flags *pflag.FlagSet) 
 		return err
 	}
 	l := &learner{Tester: a, test: f, flags: flags}
-	hasSource, hasMessage := f.queue+f.topic+f.request != "" || f.jobs(), (f.message+f.sample == "") != (f.send == "")
+	hasSource, hasMessage := f.queue+f.topic+f.request != "" || f.jobs(), (f.message+f.sample+f.messagesFrom == "") != (f.send == "")
 	canStart := f.compose+f.image != "" || len(f.command) > 0
 	lacksSource := (!hasSource || f.lacksGroup()) && hasMessage
-	if canStart && (lacksSource || f.needsSurvey()) {
+	if f.needsSurvey() && !lacksSource && f.driver == nil {
+		err = f.choose()
+	}
+	if err == nil && canStart && (lacksSource || f.needsSurvey()) {
 		err = l.findSource(ctx)
 	}
 	if err == nil && l.added != nil && f.file == "" {
@@ -105,7 +108,8 @@ func (l *learner) findSource(ctx context.Context) error {
 	l.Status("looking for the program's queue or topic")
 	var r searchResult
 	err := l.withSearch(ctx, func(ctx context.Context, s search) (err error) {
-		if s.Surveys, s.Tested = l.test.needsSurvey(), l.test.queue+l.test.topic; s.Test.InContainer() {
+		s.Surveys, s.Tested, s.Limit = l.test.needsSurvey(), l.test.queue+l.test.topic, l.test.Budget/3 // the rest is for the faults
+		if s.Test.InContainer() {
 			r, err = l.searchInContainer(ctx, s)
 		} else {
 			if l.test.runsNext {
@@ -238,7 +242,7 @@ func (l *learner) withSearch(ctx context.Context, use func(context.Context, sear
 	s.Test.Disposable, s.Seed, s.state, s.note = f.disposable, lab.Scenario.Seed, o.State, l.remark
 	s.Message, _ = f.bodyOf(f.message) // checkEarly has read the file
 	for _, d := range products.Drivers() {
-		if s.Product == "" && (f.names(d) || f.recordedOn(d)) {
+		if s.Product == "" && (f.names(d) || f.recordedOn(d) || f.driver == d) {
 			s.Product = d.Name()
 		}
 	}

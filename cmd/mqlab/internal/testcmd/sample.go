@@ -86,25 +86,21 @@ func (f *testFlags) chosenSamples() []message.Sample {
 		return f.recorded.Messages
 	}
 	fit := narrow(f.surveyedSamples(), func(s message.Sample) bool { return s.To != "" && s.To == f.queue+f.topic })
-	return narrow(fit, func(s message.Sample) bool { return scenario.WayOf(s) == scenario.WayOf(fit[0]) })
+	return withoutRepetitions(narrow(fit, func(s message.Sample) bool { return scenario.WayOf(s) == scenario.WayOf(fit[0]) }))
 }
 
-// surveyedSamples returns the samples that differ from each other, and that fit the route of the flags.
+// surveyedSamples returns a copy of the samples that fit the route of the flags.
 func (f *testFlags) surveyedSamples() []message.Sample {
-	return withoutRepetitions(narrow(f.recorded.Messages, func(s message.Sample) bool { return f.route.Or(s.Route) == s.Route }))
+	return slices.Clone(narrow(f.recorded.Messages, func(s message.Sample) bool { return f.route.Or(s.Route) == s.Route }))
 }
 
-// withoutRepetitions leaves out each sample that repeats a body on the same way, because mqlab knows a sample by its body.
+// withoutRepetitions leaves out each sample that repeats a body, because a test knows its samples by their bodies.
 func withoutRepetitions(all []message.Sample) []message.Sample {
-	type sent struct {
-		way  [4]string
-		body string
-	}
-	seen := map[sent]bool{}
+	seen := map[string]bool{}
 	return slices.DeleteFunc(slices.Clone(all), func(s message.Sample) bool {
-		this := sent{scenario.WayOf(s), string(s.RawBody())}
-		repeats := seen[this] && this.body != ""
-		seen[this] = true
+		body := string(s.RawBody())
+		repeats := seen[body]
+		seen[body] = body != ""
 		return repeats
 	})
 }

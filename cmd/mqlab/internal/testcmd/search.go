@@ -26,7 +26,8 @@ type search struct {
 	Patience             time.Duration
 	// Surveys asks for the way of each sample of Test. Without samples, they come from its producer.
 	Surveys bool
-	Tested  string // the queue or topic that the user has named, if any
+	Tested  string        // the queue or topic that the user has named, if any
+	Limit   time.Duration // of the survey; 0 for none
 
 	state string
 	open  func(ctx context.Context, product string) (brokers.Control, error)
@@ -91,9 +92,7 @@ func (s search) survey(ctx context.Context, p discover.Program, d brokers.Driver
 	switch {
 	case p.Samples == nil:
 		p.Samples, r.Produced, err = p.Produce(ctx, d)
-		if err = checkProduced(p.Samples, err); err == nil {
-			p.Samples = withoutRepetitions(p.Samples)
-		}
+		err = checkProduced(p.Samples, err)
 	case p.Producer != nil:
 		r.Produced = true
 		p.Samples, err = p.Reproduce(ctx, d, p.Samples)
@@ -101,7 +100,7 @@ func (s search) survey(ctx context.Context, p discover.Program, d brokers.Driver
 	if err != nil {
 		return discover.Found{}, err
 	}
-	result, err := p.Survey(ctx, d, s.Tested)
+	result, err := p.Survey(ctx, d, s.Tested, s.Limit)
 	r.Samples, r.Traces, r.Blind = result.Samples, result.Traces, result.Blind
 	return result.Found, err
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/report"
 	"github.com/mqlab/mqlab/scenario/source"
+	"github.com/mqlab/mqlab/servicetest/history"
 )
 
 // suiteFlags select among the tests of a configuration file.
@@ -54,7 +55,8 @@ func (s *suiteFlags) selected(given *pflag.FlagSet) ([]*testFlags, error) {
 func excludeOthers(tests []*testFlags) {
 	for _, f := range tests {
 		for _, other := range tests {
-			if other != f && slices.Equal(f.command, other.command) && f.compose+f.image == other.compose+other.image {
+			isSameProgram := slices.Equal(f.command, other.command) && f.compose+f.image == other.compose+other.image
+			if other != f && isSameProgram && !other.DryByFile {
 				f.asRead().Exclude = slices.Concat(f.asRead().Exclude, other.asRead().destinations())
 			}
 		}
@@ -72,6 +74,9 @@ func (f *testFlags) asRead() *testFlags {
 // destinations returns the queues and topics that a test is known to feed before it has run.
 func (f *testFlags) destinations() []string {
 	names := []string{f.queue + f.topic}
+	if f.group != "" {
+		names = append(names, history.InGroup(f.topic, f.group))
+	}
 	for _, n := range f.next {
 		names = append(names, n.Queue+n.Topic)
 	}

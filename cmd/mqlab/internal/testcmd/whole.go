@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mqlab/mqlab/assert"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/console"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/report"
@@ -22,6 +23,7 @@ func (a *Tester) runWhole(ctx context.Context, tests []*testFlags, out io.Writer
 		f := tests[i]
 		if len(tests) > 1 {
 			fmt.Fprintln(out, source.Printable("== "+f.name+": "+filterOf(f.lab()).Hide(f.about), ' ')) //nolint:errcheck // a.Out records the error
+			f.isPart = true
 			f.began, f.Budget = time.Now(), shareOf(budget, time.Since(began), len(tests)-i)
 		}
 		d, err := a.runPart(ctx, f, out)
@@ -45,6 +47,9 @@ func (a *Tester) runWhole(ctx context.Context, tests []*testFlags, out io.Writer
 	}
 	a.Mention(a.copyWorstPage(tests, documents))
 	whole := a.join(ctx, documents, tests[0].Only != nil)
+	if ctx.Err() == nil {
+		a.compareAccepted(tests[0], whole.Runs)
+	}
 	whole.Conclude(out, len(tests)) //nolint:errcheck // as above
 	return whole, nil
 }
@@ -88,10 +93,15 @@ func shareOf(budget, spent time.Duration, tests int) time.Duration {
 	return max(time.Second, ((budget - spent) / time.Duration(tests)).Truncate(time.Second))
 }
 
+// hadNoFault reports whether a test has no verdict only because no fault has struck.
+func hadNoFault(d *report.Document) bool {
+	return d.Exit == exit.Inconclusive && d.Test.Tried() == 0 && d.Runs[0].Outcome == assert.Held
+}
+
 // join puts the documents of some kinds together. The faults of --only need not apply to each kind.
 func (a *Tester) join(ctx context.Context, documents []*report.Document, only bool) *report.Document {
 	if only {
-		documents = narrow(documents, func(d *report.Document) bool { return d.Test.Tried() > 0 || d.Exit != exit.Inconclusive })
+		documents = narrow(documents, func(d *report.Document) bool { return !hadNoFault(d) })
 	}
 	whole := report.New(a.Version, exit.Held, []report.Run{})
 	for _, d := range documents {

@@ -3,7 +3,6 @@ package footprint
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/mqlab/mqlab/internal/lazy"
 )
@@ -18,7 +17,7 @@ const longestSearched = 4096
 func isTime(value string) bool {
 	n, err := strconv.ParseFloat(value, 64)
 	if err != nil {
-		return strings.ContainsAny(value, "-/:") && date().MatchString(value[:min(len(value), longestSearched)])
+		return date().MatchString(value[:min(len(value), longestSearched)])
 	}
 	return slices.ContainsFunc([]float64{1, 1e3, 1e6, 1e9}, func(unit float64) bool { return n/unit > 1.7e9 && n/unit < 1.99e9 })
 }

@@ -51,7 +51,7 @@ cases:
   two-groups-one-topic:
     why: Both listeners are idempotent, and commit after their work.
     truth: {verdict: SAFE}
-    run: kafka --topic orders --group shop --message 'order-{n}' --fail-fast -- python two_groups.py
+    run: kafka --topic orders --group shop --message 'order-{n}' --fail-fast --exclude 'orders/*' -- python two_groups.py
   own-events-from-latest:
     why: Both listeners commit after their work. Their groups have offsets in production, so "latest" skips nothing.
     truth: {verdict: SAFE}
