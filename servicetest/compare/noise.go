@@ -45,6 +45,11 @@ func (m mask) admitsID(text string) bool {
 	return isLikeThem && len(text) >= shortestID && !m.same[text]
 }
 
+// spares reports whether a token or its row was the same in both runs.
+func (m mask) spares(r *row, text string) bool {
+	return m.same[text] || r.name() != "" && m.keys[r.name()]
+}
+
 // Noise is what may differ between two runs. Its methods return a changed copy, so goroutines may share it.
 type Noise struct {
 	// Exempt reports whether the user lets a column differ.

@@ -215,7 +215,6 @@ func (m masker) maskValue(r *row, column string) string {
 // cover reports whether a token is masked, and keeps it for the checks of times and IDs.
 func (m masker) cover(r *row, s slot, column, text string) bool {
 	mask := m.masks[s]
-	exempt := mask.same[text] || len(mask.keys) > 0 && r.name() != "" && mask.keys[r.name()]
 	if t, isTime := timeOf(text, m.run.Began); isTime && (mask.kind == aTime || m.isToday(t)) {
 		r.times = append(r.times, marked[time.Time]{s, column, t})
 		return true
@@ -228,7 +227,7 @@ func (m masker) cover(r *row, s slot, column, text string) bool {
 		r.ids = append(r.ids, marked[string]{s, column, cmp.Or(uuid().FindString(text), text)})
 	case aSerial:
 		serial, isSerial := serialOf(text)
-		if !isSerial || exempt {
+		if !isSerial || mask.spares(r, text) {
 			return false
 		}
 		r.ids = append(r.ids, marked[string]{s, column, fmt.Sprint(mask.sequence, " ", serial)})

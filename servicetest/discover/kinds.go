@@ -40,6 +40,9 @@ func (s Survey) Kinds() (kinds []Kind, workless []int) {
 		words[i] = wordsOf(sample)
 	}
 	kinds = withFirstMessages(kinds, words)
+	if s.Blind != "" { // the program would not get through the earlier samples
+		return kinds, workless
+	}
 	for i := range kinds {
 		kinds[i].Earlier = s.earlier(kinds[i].Samples, words)
 	}

@@ -78,12 +78,10 @@ func (e *experiment) weighed(c comparison, kind *fault.Kind) []compare.Differenc
 	isReordered := kind == fault.Swap || kind == fault.Collide
 	lacksNotes := isReordered && e.usual.OnlyNotesMissing(differences)
 	countsAttempts := c.harm() > 0 && e.usual.OnlyAttempts(differences, e.got.Changes())
-	// If a life cycle leaves nothing, then a row that stays shows a deletion that is missing, unless a message has come after it.
-	deletesAll := e.undone && kind.Hazard != fault.Resend && kind.Hazard != fault.Order
+	if e.undone {
+		markMissedDeletions(differences, kind)
+	}
 	for i, d := range differences {
-		if deletesAll && d.Whole && d.Event() == "" && d.Times == 0 {
-			differences[i].Surplus = false
-		}
 		if countsAttempts && d.Weight == compare.Harmful {
 			differences[i].Weight = compare.Doubtful
 			differences[i].Text += ", which may be a count of the message's deliveries"
@@ -101,6 +99,19 @@ func (e *experiment) weighed(c comparison, kind *fault.Kind) []compare.Differenc
 		}
 	}
 	return differences
+}
+
+// markMissedDeletions is for a life cycle that leaves nothing. A row that stays then shows a deletion that is missing, unless a
+// message has come after that.
+func markMissedDeletions(differences []compare.Difference, kind *fault.Kind) {
+	if kind.Hazard == fault.Resend || kind.Hazard == fault.Order {
+		return
+	}
+	for i, d := range differences {
+		if d.Whole && d.Event() == "" && d.Times == 0 {
+			differences[i].Surplus = false
+		}
+	}
 }
 
 // share keeps the differences that belong to the trial as a whole, and returns the others by their messages. A row or an

@@ -184,8 +184,6 @@ func (f *testFlags) validateParts() error {
 		return exit.Usagef("test requires --queue or --topic, or --send with --server for a job queue" + see)
 	case slices.Contains(f.probes, ""): // perhaps an unset variable
 		return exit.Usagef("--probe is empty" + see)
-	case slices.Contains(f.Exclude, ""):
-		return exit.Usagef("--exclude is empty" + see)
 	case slices.Contains(f.create, "") && f.queue+f.topic != "":
 		return exit.Usagef("--create is empty" + see)
 	}

@@ -165,6 +165,9 @@ func untested(s discover.Survey, workless []int) (omissions []string) {
 
 func (l *learner) noteKinds(s discover.Survey, kinds []discover.Kind) {
 	unread := len(slices.DeleteFunc(slices.Clone(s.Traces), func(t discover.Trace) bool { return t.From != nil }))
+	if s.Blind != "" {
+		l.Note("the messages are sorted only by their destinations, because %s", s.Blind)
+	}
 	if unread > 0 {
 		l.Note("the program does not read %d of the %d messages", unread, len(s.Traces))
 	}

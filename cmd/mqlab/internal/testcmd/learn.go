@@ -122,7 +122,9 @@ func (l *learner) findSource(ctx context.Context) error {
 		}
 		return err
 	})
-	l.Status("")
+	if l.Status(""); ctx.Err() != nil {
+		return exit.EnvironmentError(errors.New("interrupted"))
+	}
 	if err != nil && l.test.send != "" {
 		l.Say("For the worker of a job queue, add --server, as in --server redis.")
 	}

@@ -25,6 +25,16 @@ func (a *Tester) printTest(d *report.Document, w io.Writer, verbose bool) {
 	write(w, a.Width()) //nolint:errcheck // the app's writer records the error
 }
 
+func (a *Tester) printTimes(h *history.History) {
+	if h.Course.Spent == (history.Spent{}) {
+		return
+	}
+	a.Say("%s", describeSpent(h.Course.Spent))
+	for _, line := range describeWaits(h.Waits) {
+		a.Say("%s", line)
+	}
+}
+
 // describeSpent says where the time of a test has gone.
 func describeSpent(s history.Spent) string {
 	return fmt.Sprintf("time spent: %.1f s in starts, %.1f s in work, %.1f s in waits, %.1f s in looks",

@@ -12,7 +12,7 @@ db.executescript("""
 CREATE TABLE IF NOT EXISTS seen (id TEXT PRIMARY KEY);
 CREATE TABLE IF NOT EXISTS sales (id TEXT, cents INTEGER);
 CREATE TABLE IF NOT EXISTS returns (id TEXT, cents INTEGER);
-CREATE TABLE IF NOT EXISTS complaints (customer TEXT PRIMARY KEY, count INTEGER);
+CREATE TABLE IF NOT EXISTS complaints (customer TEXT PRIMARY KEY, n INTEGER);
 """)
 
 
@@ -35,7 +35,7 @@ def returned(event: dict[str, Any]) -> None:
 def complained(event: dict[str, Any]) -> None:
     with db:
         if os.environ["BUG"] or is_new(event):
-            db.execute("INSERT INTO complaints VALUES (:customer, 1) ON CONFLICT DO UPDATE SET count = count + 1", event)
+            db.execute("INSERT INTO complaints VALUES (:customer, 1) ON CONFLICT DO UPDATE SET n = n + 1", event)
 
 
 channel = pika.BlockingConnection(pika.URLParameters(os.environ["AMQP"])).channel()
