@@ -41,6 +41,7 @@ def complained(event: dict[str, Any]) -> None:
 channel = pika.BlockingConnection(pika.URLParameters(os.environ["AMQP"])).channel()
 channel.queue_declare("events", durable=True)
 for method, _, body in channel.consume("events"):
+    assert method and method.delivery_tag and body is not None
     try:
         event = json.loads(body)
     except ValueError:
