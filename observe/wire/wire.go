@@ -15,6 +15,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"strings"
 	"sync"
 	"time"
 
@@ -77,11 +78,11 @@ type Subscription struct {
 // binding does not.
 func (s Subscription) IsPrivate() bool {
 	_, bound := message.OfAlias(s.To)
-	return s.Vanishes && !bound || s.To == directReplies
+	return !bound && (s.Vanishes || strings.HasPrefix(s.To, reserved))
 }
 
-// directReplies is RabbitMQ's name for replies without a queue.
-const directReplies = "amq.rabbitmq.reply-to"
+// reserved begins the names that an AMQP broker keeps for itself, such as that for replies without a queue.
+const reserved = "amq."
 
 // Watcher observes all connections of a program. Its methods are
 // called from several goroutines. An error ends the connection.
