@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"mime"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -18,17 +19,23 @@ type Book struct {
 	all     []entry // also has each repeated PUT without a key, which a bulk endpoint would carry out again
 }
 
-type entry struct{ host, line, key, body, contentType string }
+type entry struct {
+	host, line, key, body string
+	header                http.Header
+}
 
 // repeats reports whether a server recognizes e as the repetition of an earlier request: by its
 // idempotency key, or because its method is idempotent.
 func (e entry) repeats(o entry) bool {
+	if e.host != o.host || e.key != o.key {
+		return false
+	}
 	if e.key == "" {
-		return e == o && idempotent(e.line)
+		return e.line == o.line && e.body == o.body && idempotent(e.line)
 	}
 	endpoint, _, _ := strings.Cut(e.line, "?")
 	earlier, _, _ := strings.Cut(o.line, "?")
-	return e.host == o.host && e.key == o.key && endpoint == earlier
+	return endpoint == earlier
 }
 
 func idempotent(line string) bool {
@@ -46,7 +53,7 @@ func (e entry) parameters() string {
 		sorted, _ := json.Marshal(value)
 		return string(sorted)
 	}
-	kind, options, _ := mime.ParseMediaType(e.contentType) // the body of an unknown type stays as it is
+	kind, options, _ := mime.ParseMediaType(e.header.Get("Content-Type")) // the body of an unknown type stays as it is
 	if form, err := url.ParseQuery(e.body); err == nil && kind == "application/x-www-form-urlencoded" {
 		return form.Encode()
 	}
@@ -115,13 +122,22 @@ func (b *Book) CopyFrom(other *Book) {
 	b.entries, b.all = entries, all
 }
 
-// Requests returns the host, line, key and body of each request that was carried out, and of each repeated PUT
+// HeaderPrefix precedes the name of a header in a result of Requests.
+const HeaderPrefix = "header "
+
+// Requests returns the host, line, key, body and headers of each request that was carried out, and of each repeated PUT
 // without a key.
 func (b *Book) Requests() (requests []map[string]string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, e := range b.all {
-		requests = append(requests, map[string]string{"host": e.host, "line": e.line, "key": e.key, "body": e.parameters()})
+		request := map[string]string{"host": e.host, "line": e.line, "key": e.key, "body": e.parameters()}
+		for name, values := range e.header {
+			if name != "Content-Length" { // it only repeats what the body shows
+				request[HeaderPrefix+strings.ToLower(name)] = strings.Join(values, ", ")
+			}
+		}
+		requests = append(requests, request)
 	}
 	return requests
 }

@@ -149,7 +149,7 @@ func (s *Server) exchange(ctx context.Context, req *http.Request, out io.ReadWri
 	case reads, fault == Reset, answer.StatusCode >= http.StatusBadRequest: // nothing is carried out
 	default:
 		head, _ := s.Keys.RequestOf(data)
-		if !s.Book.add(entry{s.String(), req.Method + " " + req.URL.RequestURI(), head.Key, string(body), req.Header.Get("Content-Type")}) {
+		if !s.Book.add(entry{s.String(), req.Method + " " + req.URL.RequestURI(), head.Key, string(body), req.Header}) {
 			answer = reusedKey(req)
 		}
 	}

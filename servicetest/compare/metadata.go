@@ -12,7 +12,7 @@ import (
 	"github.com/mqlab/mqlab/servicetest/history"
 )
 
-// Metadata is what an event says beside its body. Its type, for example, is often in a header or a tag.
+// Metadata is what an event or a call says beside its body. Its type, for example, is often in a header or a tag.
 type Metadata map[attribute]string
 
 // attribute names a part of the metadata.
@@ -33,6 +33,17 @@ func MetadataOf(to string, s message.Sample) Metadata {
 		m[attribute{"property", name}] = value
 	}
 	maps.DeleteFunc(m, func(_ attribute, value string) bool { return value == "" })
+	return m
+}
+
+// HeadersOf returns the metadata of a call, which are the values whose names have a prefix.
+func HeadersOf(call map[string]string, prefix string) Metadata {
+	m := Metadata{}
+	for name, value := range call {
+		if header, isHeader := strings.CutPrefix(name, prefix); isHeader {
+			m[attribute{"header", header}] = value
+		}
+	}
 	return m
 }
 
@@ -104,6 +115,10 @@ func (c *comparison) compareMetadata(p TableID) {
 		if !c.steady[g.eventAttribute] || c.Exempt(p, g.name) {
 			continue
 		}
+		if !p.isEvents() {
+			c.compareHeader(g)
+			continue
+		}
 		// A header may describe the attempt instead of the work, and so may a number in a key.
 		otherWords := Harmful
 		if g.kind != "" {
@@ -113,6 +128,17 @@ func (c *comparison) compareMetadata(p TableID) {
 			c.compareAttribute(g, literally, Doubtful)
 		}
 	}
+}
+
+// compareHeader is for a call, whose repetition or loss its body shows already. The text has no value, because any header
+// may be a credential.
+func (c *comparison) compareHeader(g sameBody) {
+	if maps.Equal(g.values(g.want, literally), g.values(g.got, literally)) {
+		return
+	}
+	d := c.differenceAt(g.got[0], g.name, fmt.Sprintf("a request to %s differs in its %s", g.place.Name, g.title()))
+	d.Weight = Doubtful
+	c.found = append(c.found, d)
 }
 
 func (c *comparison) compareAttribute(g sameBody, form func(string) string, w Weight) (equal bool) {

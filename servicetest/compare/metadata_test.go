@@ -82,3 +82,21 @@ func TestAHeaderCanBeIgnoredByThePlaceOfItsDifference(t *testing.T) {
 		t.Errorf("the ignored header gives %q", describe(found))
 	}
 }
+
+func TestHeadersOfCalls(t *testing.T) {
+	t.Parallel()
+	called := func(n int, account string) *Changes {
+		o := run(n)
+		headers := HeadersOf(map[string]string{"line": "POST /", "h account": account, "h trace": fmt.Sprint(n)}, "h ")
+		o.Tables.Add(TableID{Name: "bank"}, Table{Kind: scenario.ProbeMock, After: []store.Row{RowOf([]byte(first))}, Metadata: []Metadata{headers}})
+		return o
+	}
+	n := noNoise().Learn(called(1, "shop"), called(2, "shop"), Variation{})
+	if found := n.Compare(called(3, "shop"), called(4, "shop"), nil); len(found) > 0 {
+		t.Errorf("a header that differs in each run is compared: %v", found)
+	}
+	found := n.Compare(called(3, "shop"), called(4, "hunter2"), nil)
+	if len(found) != 1 || found[0].Weight != Doubtful || found[0].Place != "bank.account" || strings.Contains(fmt.Sprint(found), "hunter2") {
+		t.Errorf("another account gives %+v", found)
+	}
+}

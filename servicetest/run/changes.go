@@ -193,6 +193,7 @@ func (r *running) addCalls(o *compare.Changes, calls store.Table) {
 		row := compare.RowOf([]byte(call.Values["body"]))
 		row.Values["request"] = line
 		table := compare.Table{Kind: scenario.ProbeMock, After: []store.Row{row}, Repeats: isEvent}
+		table.Metadata = []compare.Metadata{compare.HeadersOf(call.Values, mock.HeaderPrefix)}
 		if call.Values["key"] != "" {
 			table.Keyed = table.After
 		}
