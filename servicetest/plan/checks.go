@@ -31,12 +31,16 @@ func AfterChecks(p *history.Profile) (steps moment.Line, points []int) {
 	return Counted(line, fault.Pause), points
 }
 
-// MayFollowChecks returns the writes of a line, and those that may follow a duplicate check: the first
-// change, and each change after a request that may be a query. Under TLS that is every request.
+// MayFollowChecks returns the writes of a line, and those that may follow a duplicate check: the first change, the first
+// change of each file, and each change after a request that may be a query. Under TLS that is every request.
 func MayFollowChecks(line moment.Line) (steps moment.Line, points []int) {
 	steps = Counted(line, fault.Pause)
 	checked := true // by a read of a file, which mqlab does not see
+	written := map[string]bool{}
 	for _, i := range where(steps, checksOrWrites) {
+		if file := moment.General(steps[i].Database()); writesFile(steps[i]) && !scratch(steps[i]) && !written[file] {
+			checked, written[file] = true, true
+		}
 		if checked && steps[i].Changes() {
 			points = append(points, i)
 		}
