@@ -60,6 +60,14 @@ runs:
       working-directory: ${{ inputs.working-directory }}
       env:
         REQUIRE_SAFE: ${{ inputs.require-safe }}
+    # The last report only orders the faults: those that failed in it come first. It never replaces a test.
+    - id: earlier
+      if: inputs.merge == '' && inputs.labs == ''
+      uses: actions/cache/restore@v5
+      with:
+        path: ${{ inputs.working-directory }}/mqlab-report/runs/*/*/test.json
+        key: mqlab-earlier-${{ github.job }}-${{ inputs.artifact }}-${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: mqlab-earlier-${{ github.job }}-${{ inputs.artifact }}-
     - if: inputs.merge == ''
       shell: bash
       run: bash "$GITHUB_ACTION_PATH/scripts/action.sh" test
@@ -69,6 +77,11 @@ runs:
         LABS: ${{ inputs.labs }}
         ARGUMENTS: ${{ inputs.arguments }}
         REQUIRE_SAFE: ${{ inputs.require-safe }}
+    - if: always() && steps.earlier.outcome == 'success'
+      uses: actions/cache/save@v5
+      with:
+        path: ${{ inputs.working-directory }}/mqlab-report/runs/*/*/test.json
+        key: ${{ steps.earlier.outputs.cache-primary-key }}
     - if: always()
       uses: actions/upload-artifact@v7
       with:
