@@ -73,9 +73,7 @@ func (r remedy) fit(a advice) string {
 	case keepQueue:
 		return r.againstDeletion()
 	case extendLease:
-		if lease := r.lease(); lease != "" {
-			return a.usual + " (the lease is now " + lease + ")"
-		}
+		return r.againstOverrun(a.usual)
 	case useOutbox:
 		if !slices.ContainsFunc(r.work(), func(s steps.Action) bool { return s.Store() != steps.Broker }) {
 			return "wait for the broker's confirm before you answer, and answer with an error if it does not come"
@@ -118,11 +116,15 @@ func (r remedy) againstDeletion() string {
 	return queueDeleted.advice
 }
 
-func (r remedy) lease() string {
-	if lease := cmp.Or(r.profile.Jobs.Lease, r.profile.Subscription.Lease); lease > 0 {
-		return terse(lease)
+// againstOverrun is for a handler that has outlasted its lease. Only a database can refuse the second copy.
+func (r remedy) againstOverrun(advice string) string {
+	if r.againstRepetition() != "" {
+		advice = "keep the lease longer than the slowest handler, or renew it while the handler runs"
 	}
-	return ""
+	if lease := cmp.Or(r.profile.Jobs.Lease, r.profile.Subscription.Lease, r.trial.Held); lease > 0 {
+		advice += " (the lease is now " + terse(lease) + ")"
+	}
+	return advice
 }
 
 // work returns the handler's changes and publishes without a fault.

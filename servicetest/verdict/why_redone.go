@@ -16,7 +16,7 @@ func (v *view) whyRedone(t *history.Trial, m *history.Message, usual *cause) *di
 	if d := v.whyUnrecognized(m, times); d != nil {
 		return d
 	}
-	if call := v.repeatedCall(m, func(p history.Post) bool { return v.isWork(m, p) }); call != nil {
+	if call := v.repeatedCall(m, func(p history.Post) bool { return v.isWork(m, p) }); call != nil && t.Held == 0 {
 		return call.diagnosis(orRace(call, t, m), call.Line+" "+call.how)
 	}
 	switch kind := t.FaultKind(); {
