@@ -37,6 +37,7 @@ type Test struct {
 	Line        int             `json:"line,omitempty"`
 	Partial     bool            `json:"partial,omitempty" jsonschema:"something was left out, tolerated or not compared, so held means PASSED, not SAFE"`
 	Dry         bool            `json:"dry,omitempty" jsonschema:"only the baseline run was asked for"`
+	Meeting     bool            `json:"meeting,omitempty" jsonschema:"the test only swaps and races the messages of two kinds, each of which has its own test"`
 	Hazards     []Hazard        `json:"hazards,omitempty" jsonschema:"the result for each event of production"`
 	Conditions  []string        `json:"conditions,omitempty" jsonschema:"the hazards with failures that are only conditions"`
 	Headline    string          `json:"headline,omitempty" jsonschema:"the summary without the verdict and its limits"`

@@ -43,7 +43,7 @@ func (d Defect) Brief() string {
 }
 
 // Conclude gives the tests of one service their common verdict, and writes it below a line for each test and each defect.
-// planned also counts the tests that have not run.
+// planned counts the kinds of message, also those whose tests have not run.
 func (d *Document) Conclude(w io.Writer, planned int) error {
 	lines := []string{""}
 	for _, t := range d.Tests {
@@ -72,26 +72,47 @@ func (d *Document) Conclude(w io.Writer, planned int) error {
 func isEmpty(text string) bool { return text == "" }
 
 func verdictOf(tests []Test, defects, planned int) string {
-	count, faults, partial := map[assert.Outcome]int{}, 0, len(tests) < planned
+	ofKinds, ofMeetings := map[assert.Outcome]int{}, map[assert.Outcome]int{}
+	var faults, tested, meetings int
+	var partial bool
 	var conditions []string
 	for _, t := range tests {
-		count[t.Outcome]++
+		if t.Meeting {
+			ofMeetings[t.Outcome]++
+			meetings++
+		} else {
+			ofKinds[t.Outcome]++
+			tested++
+		}
 		faults, partial, conditions = faults+t.Tried(), partial || t.Partial, append(conditions, t.Conditions...)
 	}
 	kinds := fmt.Sprintf("%d kinds of message", planned)
-	switch held := count[assert.Held]; {
-	case count[assert.Violated] > 0:
-		return fmt.Sprintf("NOT SAFE: %s in %d of %s", counted(defects, "defect"), count[assert.Violated], kinds)
-	case held < len(tests):
+	switch held := ofKinds[assert.Held]; {
+	case ofKinds[assert.Violated]+ofMeetings[assert.Violated] > 0:
+		return "NOT SAFE: " + counted(defects, "defect") + whereFound(ofKinds[assert.Violated], ofMeetings[assert.Violated], kinds)
+	case held < tested:
 		return fmt.Sprintf("INCONCLUSIVE: %d of %s have no verdict", planned-held, kinds)
+	case ofMeetings[assert.Held] < meetings:
+		return "INCONCLUSIVE: there is no verdict on the order of " + kinds
 	case tests[0].Dry:
 		return "The baseline run worked for " + kinds + "; no fault was tried."
 	}
-	line := fmt.Sprintf("%s: %s found no defect in %s", Passing(partial), counted(faults, "fault"), kinds)
+	line := fmt.Sprintf("%s: %s found no defect in %s", Passing(partial || tested < planned), counted(faults, "fault"), kinds)
 	if conditions = slices.Compact(slices.Sorted(slices.Values(conditions))); conditions != nil {
 		line += "; " + counted(len(conditions), "condition")
 	}
 	return line
+}
+
+// whereFound takes the number of kinds and of meetings that have failed.
+func whereFound(failed, meetings int, kinds string) string {
+	switch {
+	case meetings == 0:
+		return fmt.Sprintf(" in %d of %s", failed, kinds)
+	case failed == 0:
+		return " in the order of " + kinds
+	}
+	return fmt.Sprintf(" in %d of %s, and in their order", failed, kinds)
 }
 
 func counted(n int, noun string) string {

@@ -19,6 +19,17 @@ func TestSeveralKindsAreSafeOnlyIfEachIs(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
+	failed := Test{Outcome: assert.Violated, Meeting: true}
+	for want, tests := range map[string][]Test{
+		"NOT SAFE: 1 defect in the order of 2 kinds of message":                {safe, safe, failed},
+		"NOT SAFE: 1 defect in 1 of 2 kinds of message, and in their order":    {safe, {Outcome: assert.Violated}, failed},
+		"PASSED: 10 faults found no defect in 2 kinds of message":              {safe, safe, {Outcome: assert.Held, Partial: true, Meeting: true}},
+		"INCONCLUSIVE: there is no verdict on the order of 2 kinds of message": {safe, safe, {Outcome: Failed, Meeting: true}},
+	} {
+		if got := verdictOf(tests, 1, 2); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
 	if got := verdictOf([]Test{safe}, 0, 2); got[:6] != "PASSED" {
 		t.Errorf("without the second kind, got %q", got)
 	}

@@ -46,10 +46,31 @@ func UUIDStart(number string) string { return fmt.Sprintf("%08x", crc32.Checksum
 
 // fill replaces the placeholders of a template. In a UUID only letters touch the number.
 func fill(template, number string) string {
-	const lastGroup = 12
-	padding := strings.Repeat("a", max(0, lastGroup-len(number)))
-	id := UUIDStart(number) + UUIDMiddle + padding + number
+	id := UUIDStart(number) + UUIDMiddle + padding(len(number)) + number
 	return strings.ReplaceAll(strings.ReplaceAll(template, Placeholder, number), UUIDPlaceholder, id)
+}
+
+// lastGroup is the length of that part of a UUID.
+const lastGroup = 12
+
+func padding(digits int) string { return strings.Repeat("a", max(0, lastGroup-digits)) }
+
+func numberLength() int { return len(strconv.FormatInt(FreshNumber(), 10)) }
+
+// IsUUID reports whether a whole text is a UUID.
+func IsUUID(text string) bool { return wholeUUID().MatchString(text) }
+
+// NumberedLike returns a template for an ID of a text message, in the form of that ID. Different IDs stay different, unless
+// they are mere numbers.
+func NumberedLike(id string) string {
+	const objectID = 24 // hexadecimal digits in MongoDB
+	switch {
+	case strings.Trim(id, "0123456789") == "":
+		return Placeholder
+	case IsUUID(id), len(id) >= objectID && strings.Trim(id, "0123456789abcdef") == "":
+		return UUIDStart(id) + id[len(UUIDStart(id)):len(id)-lastGroup] + padding(numberLength()) + Placeholder
+	}
+	return id + "-" + Placeholder
 }
 
 var wholeUUID = lazy.Regexp(`(?i)^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
@@ -57,7 +78,7 @@ var wholeUUID = lazy.Regexp(`(?i)^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 // TemplateFor returns the template that stands for a text of a real message. The filled template is as
 // long as the text, so the length prefixes of Avro and Protobuf stay right.
 func TemplateFor(message, text string) (string, error) {
-	digits := len(strconv.FormatInt(FreshNumber(), 10))
+	digits := numberLength()
 	kept := len(text) - digits
 	switch {
 	case !strings.Contains(message, text):
@@ -65,7 +86,7 @@ func TemplateFor(message, text string) (string, error) {
 			"If the ID is a binary number, as in Avro, send several real messages with --sample instead", text)
 	case HasPlaceholder(message):
 		return "", fmt.Errorf("the message already has %s or %s, which would change its length", Placeholder, UUIDPlaceholder)
-	case wholeUUID().MatchString(text):
+	case IsUUID(text):
 		return UUIDPlaceholder, nil
 	case kept < 0:
 		return "", fmt.Errorf("%q has %d bytes, and a message's number needs %d; "+

@@ -135,7 +135,11 @@ func (t *Test) hazards() (all []report.Hazard) {
 	if t.History.Course.Stage == history.Baseline {
 		return nil
 	}
-	for _, h := range fault.Hazards() {
+	hazards := fault.Hazards()
+	if t.History.Setup.Choice.Meeting {
+		hazards = []fault.Hazard{fault.Order}
+	}
+	for _, h := range hazards {
 		sum := t.tally(h)
 		status, text := t.status(h, &sum)
 		all = append(all, report.Hazard{ID: string(h), Status: status, Text: text, Tried: sum.tried})

@@ -137,6 +137,7 @@ func (t *Test) Document(runs []*evidence.Run, exit func(assert.Outcome) int) *re
 		Line:        h.Setup.Line,
 		Partial:     t.partial(),
 		Dry:         h.Setup.Choice.Dry,
+		Meeting:     h.Setup.Choice.Meeting,
 		Hazards:     t.hazards(),
 		Conditions:  t.conditions(),
 		Headline:    headline,

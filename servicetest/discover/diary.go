@@ -62,7 +62,8 @@ func (d *diary) settled(count int) { d.write(func(e *entry) { e.inHand = max(0, 
 
 func (w *watcher) Delivered(_ context.Context, d *wire.Delivery) error {
 	w.guard.diary.write(func(e *entry) {
-		if e.from = append(e.from, d.From); !d.Settled {
+		e.from = append(e.from, d.From)
+		if !d.Settled {
 			e.inHand++
 		}
 	})

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/mqlab/mqlab/internal/message"
 )
@@ -35,10 +34,7 @@ func (s Survey) Kinds() (kinds []Kind, workless []int) {
 			at[t.path()], kinds = len(kinds), append(kinds, Kind{Trace: t, Samples: []int{i}})
 		}
 	}
-	words := make([]map[string]bool, len(s.Samples))
-	for i, sample := range s.Samples {
-		words[i] = wordsOf(sample)
-	}
+	words := s.words()
 	kinds = withFirstMessages(kinds, words)
 	if s.Blind != "" { // the program would not get through the earlier samples
 		return kinds, workless
@@ -47,6 +43,14 @@ func (s Survey) Kinds() (kinds []Kind, workless []int) {
 		kinds[i].Earlier = s.earlier(kinds[i].Samples, words)
 	}
 	return kinds, workless
+}
+
+func (s Survey) words() []map[string]bool {
+	words := make([]map[string]bool, len(s.Samples))
+	for i, sample := range s.Samples {
+		words[i] = wordsOf(sample)
+	}
+	return words
 }
 
 // withFirstMessages joins each kind with a single message to a later kind whose first message that is. A first message often
@@ -90,21 +94,4 @@ func (s Survey) earlier(kind []int, words []map[string]bool) (earlier []int) {
 		}
 	}
 	return earlier
-}
-
-func looksLikeID(w string) bool { return strings.ContainsAny(w, "0123456789") }
-
-// Overtakes reports whether a message of a kind can overtake one of an earlier kind that has the same ID, and changes the
-// same place. One queue or topic keeps its messages in order.
-func (s Survey) Overtakes(later, earlier Kind) bool {
-	if later.From[0] == earlier.From[0] || !slices.ContainsFunc(later.Places, func(p string) bool { return slices.Contains(earlier.Places, p) }) {
-		return false
-	}
-	ids := map[string]bool{}
-	for _, i := range earlier.Samples {
-		maps.Copy(ids, wordsOf(s.Samples[i]))
-	}
-	return slices.ContainsFunc(later.Samples, func(i int) bool {
-		return slices.ContainsFunc(slices.Collect(maps.Keys(wordsOf(s.Samples[i]))), func(w string) bool { return ids[w] && looksLikeID(w) })
-	})
 }

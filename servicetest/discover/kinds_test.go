@@ -64,8 +64,44 @@ func TestOnlyRelatedKindsInDifferentQueuesOvertakeEachOther(t *testing.T) {
 	t.Parallel()
 	for later, want := range map[string]bool{"d | p1 | products": true, "c | gone p1 | products search": false, "d | p2 | products": false, "d | p1 | audit": false} {
 		s := surveyOf("c | p1 | products", later)
-		if kinds, _ := s.Kinds(); s.Overtakes(kinds[1], kinds[0]) != want {
-			t.Errorf("%q overtakes: %t", later, !want)
+		kinds, _ := s.Kinds()
+		if _, can := s.Meets(kinds[1], kinds[0]); can != want {
+			t.Errorf("%q overtakes: %t", later, can)
+		}
+	}
+}
+
+func TestTheLifeCycleOfAMeeting(t *testing.T) {
+	t.Parallel()
+	const product, event = "0b5f3c1e-7a52-4a0e-9d57-5d1c7f9e2a11", "77c0de5a-1b2c-4d3e-8f40-123456789abc"
+	for name, c := range map[string]struct {
+		survey Survey
+		want   string
+	}{
+		"the messages that lead up to it come first": {
+			surveyOf("c |p1 v1 100| t", "c |p2 v1 100| t", "u |p1 v1 120| t", "u |p2 v1 120| t", "d |p1 v1| t"),
+			"c p1-{n} v1 100, u p1-{n} v1 120, d p1-{n} v1, ",
+		},
+		"an event keeps an ID of its own, and its time": {
+			surveyOf("c |p1 e1 2027-01-09T10:11| t", "c |p2 e2 2027-01-09T11:12| t", "d |p1 e3| t", "d |p2 e4| t"),
+			"c p1-{n} e1-{n} 2027-01-09T10:11, d p1-{n} e3-{n}, ",
+		},
+		"a number that is rarer than an amount": {
+			surveyOf("c |7 100| t", "c |8 100| t", "d |7 100| t"), "c {n} 100, d {n} 100, ",
+		},
+		"single samples with UUIDs": {
+			surveyOf("c |CreatedV1 "+product+"| t", "d |DeletedV1 "+product+" "+event+"| t"),
+			"c CreatedV1 {uuid}, d DeletedV1 {uuid} " + scenario.NumberedLike(event) + ", ",
+		},
+	} {
+		kinds, _ := c.survey.Kinds()
+		m, _ := c.survey.Meets(kinds[len(kinds)-1], kinds[len(kinds)-2])
+		var got string
+		for _, s := range c.survey.LifeCycle(m) {
+			got += s.To + " " + s.Body + ", "
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
 }

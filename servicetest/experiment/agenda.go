@@ -64,7 +64,9 @@ func (a *Agenda) NoteFailure() { a.failedFast.Store(a.Setup.Choice.FailFast) }
 func (a *Agenda) HasFailedFast() bool { return a.failedFast.Load() }
 
 // belongs reports whether a fault gets a trial, even if only to say why it was not tried.
-func (a *Agenda) belongs(f plan.Fault) bool { return f.Wanted(a.Setup.Choice) && a.Way.Applies(f) }
+func (a *Agenda) belongs(f plan.Fault) bool {
+	return f.Wanted(a.Profile, a.Setup.Choice) && a.Way.Applies(f)
+}
 
 // whyNever returns why a fault is no part of the test, or "".
 func (a *Agenda) whyNever(f plan.Fault) string {

@@ -31,7 +31,8 @@ type Choice struct {
 	Budget      time.Duration  `json:"budget,omitempty"`      // bounds the whole test; 0 means no limit
 	Parallel    int            `json:"parallel,omitempty"`    // the experiments at once; 0 suits the machine
 	Part        Part           `json:"part,omitzero"`
-	Code        []string       `json:"code,omitempty"` // the folders and packages of the user's code
+	Meeting     bool           `json:"meeting,omitempty"` // only the order of the last two messages of the life cycle
+	Code        []string       `json:"code,omitempty"`    // the folders and packages of the user's code
 }
 
 // Part is a share of the faults of a test. The zero value is the whole test.
@@ -61,8 +62,10 @@ func (c *Choice) Insists(h fault.Hazard) bool {
 	return slices.Contains(c.Strict, h) || h == fault.Workers && c.StopGroup
 }
 
-// Skips reports whether the user has left a hazard out.
-func (c *Choice) Skips(h fault.Hazard) bool { return slices.Contains(c.Skip, h) }
+// Skips reports whether the user has left a hazard out, or whether other tests have it.
+func (c *Choice) Skips(h fault.Hazard) bool {
+	return slices.Contains(c.Skip, h) || c.Meeting && h != fault.Order
+}
 
 // Counts reports whether every failure of a kind counts for the verdict. Otherwise a stuck program is only a condition,
 // and so is harmed work under an assumption; see CountsHarm.

@@ -37,6 +37,8 @@ type Comparison struct {
 	Further []Difference `json:"further,omitempty"`
 	// Sporadic is set if the failure did not come again when the fault was repeated.
 	Sporadic bool `json:"sporadic,omitempty"`
+	// Unconfirmed is set if the test has ended before the fault could be repeated.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// Erratic is set if the trial is itself a reference, and lacks work that another reference has.
 	Erratic bool `json:"erratic,omitempty"`
 }

@@ -15,7 +15,7 @@ const (
 	// File is the name of the history in a test's folder.
 	File = "history.json"
 	// Schema is the version of the file. Package migrate reads the earlier ones.
-	Schema = 5
+	Schema = 6
 )
 
 // JSON writes the history.

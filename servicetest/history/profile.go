@@ -46,6 +46,18 @@ type Profile struct {
 type Next struct {
 	InOrder bool `json:"inOrder,omitempty"` // the transport keeps it behind its predecessor
 	Request bool `json:"request,omitempty"`
+	// AfterRefusal is the HTTP status with which the program refuses the message before this one, without any fault.
+	AfterRefusal Word `json:"afterRefusal,omitempty"`
+}
+
+// Refused returns the numbers of the requests in a life cycle that the program refuses in their turn, from 1.
+func (p *Profile) Refused() (parts []int) {
+	for i, next := range p.Next {
+		if next.AfterRefusal != "" {
+			parts = append(parts, i+1)
+		}
+	}
+	return parts
 }
 
 // Traits are the rules of a source of messages. Outside package sources, code reads a trait

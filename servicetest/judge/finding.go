@@ -81,6 +81,9 @@ func (e *experiment) weighed(c comparison, kind *fault.Kind) []compare.Differenc
 	if e.undone {
 		markMissedDeletions(differences, kind)
 	}
+	if comesLate := isReordered || kind == fault.SendAgain; comesLate && e.history.Profile.Refused() != nil {
+		doubtAdditions(differences)
+	}
 	for i, d := range differences {
 		if countsAttempts && d.Weight == compare.Harmful {
 			differences[i].Weight = compare.Doubtful
@@ -99,6 +102,17 @@ func (e *experiment) weighed(c comparison, kind *fault.Kind) []compare.Differenc
 		}
 	}
 	return differences
+}
+
+// doubtAdditions is for a request that is refused in its turn, so that no reference has its work. When it comes later,
+// it may add that work. It must not replace a state that a later message has stored.
+func doubtAdditions(differences []compare.Difference) {
+	for i, d := range differences {
+		if d.Weight == compare.Harmful && !d.Replaced {
+			differences[i].Weight = compare.Doubtful
+			differences[i].Text += ", which may be the work of a request that is refused without the fault"
+		}
+	}
 }
 
 // markMissedDeletions is for a life cycle that leaves nothing. A row that stays then shows a deletion that is missing, unless a

@@ -128,6 +128,13 @@ func (j *Judge) Sporadic(f Finding) Finding {
 	return j.named(f)
 }
 
+// Unconfirmed returns a failure whose fault there was no time to repeat.
+func (j *Judge) Unconfirmed(f Finding) Finding {
+	f.Trial.Comparison = new(f.Trial.Compared())
+	f.Trial.Comparison.Unconfirmed = true
+	return j.named(f)
+}
+
 func (j *Judge) compare(got run.Recording, reference Reference) (Finding, error) {
 	e, err := j.examine(got, reference)
 	var c comparison

@@ -30,6 +30,7 @@ func TestAnOldHistoryKeepsItsVerdict(t *testing.T) {
 		"recorded-schema-1":             "NOT SAFE",
 		"recorded-schema-3":             "NOT SAFE",
 		"recorded-schema-4":             "NOT SAFE",
+		"recorded-schema-5":             "NOT SAFE",
 		"redone":                        "NOT SAFE",
 		"reordered":                     "NOT SAFE",
 		"safe":                          "SAFE",

@@ -70,7 +70,7 @@ func decode(text []byte) (*history.History, error) {
 		return nil, located(text, err)
 	}
 	switch version.Schema {
-	case 4, history.Schema: // schema 5 only adds keys
+	case 4, 5, history.Schema: // the later ones only add keys
 		h := new(history.History)
 		err := decodeStrictly(text, h)
 		h.Schema = history.Schema

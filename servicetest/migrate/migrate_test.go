@@ -30,7 +30,7 @@ func TestLoadAcceptsAFileFromWindows(t *testing.T) {
 
 func TestParseNamesTheDamage(t *testing.T) {
 	for want, change := range map[string][2]string{
-		"schema 6, this mqlab reads 1 to 5":       {`"schema": 1`, `"schema": 6, "new": true`},
+		"schema 7, this mqlab reads 1 to 6":       {`"schema": 1`, `"schema": 7, "new": true`},
 		"line 2: invalid character":               {`"complete"`, `complete`},
 		"line 5: json: cannot unmarshal":          {`{"1": 1}`, `{"1": "once"}`},
 		`unknown field "stalled"`:                 {`"kind": "kill"`, `"kind": "kill", "stalled": {}`},

@@ -90,6 +90,19 @@ func Reorderings(p *history.Profile, c history.Choice) (faults []Fault) {
 	return faults
 }
 
+// joinsLastTwo reports whether a fault swaps or races the last two messages of a life cycle. That shows something only if
+// both have had their effect without a fault.
+func (f Fault) joinsLastTwo(p *history.Profile) bool {
+	last, kind := 1+len(p.Next), f.Halt.Kind()
+	hasEffect := func(part int) bool {
+		return slices.ContainsFunc(partOf(p, part).One, func(m moment.Moment) bool {
+			return isWork(p, m) && m.Changes() && !m.Unchanged && !m.Failed
+		})
+	}
+	isPair := kind == fault.Swap && f.Part == last || kind == fault.Collide && f.Part == last-1
+	return isPair && hasEffect(last-1) && hasEffect(last)
+}
+
 // Seamless returns a line without the pauses in which mqlab has waited before the next part of a life cycle. They
 // would pass for the program's own pauses. The last part keeps its times.
 func Seamless(l moment.Line) moment.Line {

@@ -28,6 +28,14 @@ func Named(faults []Fault, names []string) []Fault {
 	return named
 }
 
+// AtOtherSteps returns the faults of the same kinds as some that have failed. A program often repeats its mistake.
+func AtOtherSteps(faults, failed []Fault) []Fault {
+	return allOf(faults, func(f Fault) bool {
+		kind := f.Halt.Kind()
+		return kind != fault.Kill && f.Follows == "" && slices.ContainsFunc(failed, ofKind(kind)) // the crashes come first anyway
+	})
+}
+
 // leadsTo reports whether a name is that of the fault, or of a fault that is derived from it.
 func (f Fault) leadsTo(name string) bool { return name == f.Name || DerivesFrom(name, f.Name) }
 

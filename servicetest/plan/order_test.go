@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/history"
 )
@@ -46,5 +47,24 @@ func TestErrorAndRaceLeavesOutWhatLasts(t *testing.T) {
 	}
 	if got := ErrorAndRace(faults); len(got) != 2 || got[0].Halt.Kind() != fault.FailWrite || got[1].Halt.Kind() != fault.Scale {
 		t.Errorf("got %+v", got)
+	}
+}
+
+func TestAMistakeIsTriedAtTheOtherSteps(t *testing.T) {
+	t.Parallel()
+	named := func(kind *fault.Kind, name string) Fault { return Fault{Injection: of(kind, name)} }
+	failed := []Fault{named(fault.FailWrite, "error at A"), named(fault.Kill, "before A")}
+	all := []Fault{named(fault.Kill, "before B"), named(fault.Pause, "frozen before B"), named(fault.FailWrite, "error at B")}
+	if got := AtOtherSteps(all, failed); len(got) != 1 || got[0].Name != "error at B" {
+		t.Errorf("got %+v", got)
+	}
+}
+
+// mqlab does not see a read of the file, which may come after the program's other writes.
+func TestTheFirstWriteToEachFileMayFollowACheck(t *testing.T) {
+	t.Parallel()
+	write := func(file string) moment.Moment { return moment.Moment{Verb: "write", Target: file, Thread: 1} }
+	if _, points := MayFollowChecks(moment.Line{write("seen"), write("ledger"), write("seen")}); !slices.Equal(points, []int{0, 1}) {
+		t.Errorf("got %v", points)
 	}
 }

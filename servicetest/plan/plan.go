@@ -7,7 +7,8 @@
 //   - A child process is killed separately only if it writes to a file or a server.
 //   - SQLite shows pages and not statements, so a transaction gets an error only at its first write and at its commit.
 //   - The crashes in the fetch of a job leave out a request that an idle worker makes too.
-//   - The reading of a file is no moment, so a race between such a check and a later write can be missed.
+//   - The reading of a file is no moment, so only the first write of a message, and the first to each file, count as
+//     following such a check.
 package plan
 
 import (
@@ -46,7 +47,12 @@ type Fault struct {
 }
 
 // Wanted reports whether a fault belongs to a test. --only may name a spare fault.
-func (f Fault) Wanted(c history.Choice) bool { return !f.Spare || wantsSpares(c) }
+func (f Fault) Wanted(p *history.Profile, c history.Choice) bool {
+	if c.Meeting {
+		return f.joinsLastTwo(p)
+	}
+	return !f.Spare || wantsSpares(c)
+}
 
 // NeedsFreshWorld reports whether a fault must not follow another in the same world. Further faults are planned from a crash
 // of the search, and a start has more steps when there is more data.

@@ -107,7 +107,7 @@ const mostInASearch = 16
 
 // Limit bounds the faults of a further search.
 func Limit(c history.Choice, faults []Fault) (kept []Fault, skipped int) {
-	wanted := slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool { return !f.Wanted(c) })
+	wanted := slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool { return f.Spare && !wantsSpares(c) })
 	return limit(c, wanted, mostInASearch)
 }
 

@@ -97,7 +97,7 @@ func (r *running) addEvidence() {
 func (r *running) addMessages() {
 	e, patience := &r.env, Patience(r.Scenario)
 	r.client = &request.Client{
-		Call: e.Call, Patience: patience,
+		Call: e.Call, Patience: patience, Learns: !r.known.Surveyed(),
 		Clock: r.Clock, Ledger: r.Ledger, Profile: r.Profile, Supervisor: r.Supervisor, Prober: r.Prober,
 	}
 	r.Waiter = &wait.Waiter{
@@ -126,7 +126,7 @@ func (r *running) addFaults() {
 		Supervisor: r.Supervisor, Prober: r.Prober, Waiter: r.Waiter, Feeder: r.Feeder,
 	}
 	r.Lines = &baseline.LineFinder{
-		Code: r.Setup.Choice.Code, Profile: r.Profile, Course: r.Course, Progress: r.Progress, Clock: r.env.Clock, Ledger: r.Ledger,
+		Code: r.Setup.Choice.Code, Profile: r.Profile, Course: r.Course, Clock: r.env.Clock, Ledger: r.Ledger,
 		Supervisor: r.Supervisor, Waiter: r.Waiter, Feeder: r.Feeder,
 	}
 }

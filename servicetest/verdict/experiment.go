@@ -61,6 +61,7 @@ func (v *view) judgeExperiment(f *finding) {
 	if v.isBaseline() {
 		v.explainBatch(f)
 	}
+	f.Provisional = v.trial.Compared().Unconfirmed
 	if v.trial.Compared().Sporadic {
 		f.Reason = fmt.Sprintf("%s once, but not when the fault was repeated: %s", f.Outcome, f.Reason)
 		f.Outcome, f.Warning = evidence.Inconclusive, !v.Setup.Replay

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/mqlab/mqlab/evidence"
@@ -50,8 +51,8 @@ func OmissionsOf(h *history.History, findings []evidence.Finding) Omissions {
 	for _, name := range unfed {
 		add(&o.Unfed, "no message", name)
 	}
-	for _, what := range h.Setup.Untested {
-		add(&o.Untested, "not tested", what)
+	for _, what := range untested(h) {
+		add(&o.Untested, NotTested, what)
 	}
 	for _, gap := range h.State.Gaps {
 		switch {
@@ -78,6 +79,17 @@ func OmissionsOf(h *history.History, findings []evidence.Finding) Omissions {
 		}
 	}
 	return o
+}
+
+// NotTested begins the name of an omission in Omissions.Untested.
+const NotTested = "not tested"
+
+func untested(h *history.History) []string {
+	all := slices.Clone(h.Setup.Untested)
+	for _, part := range h.Profile.Refused() {
+		all = append(all, fmt.Sprintf("message %d, which the program refuses in its turn", part))
+	}
+	return all
 }
 
 // leavesOut reports whether the user's flags have left faults out.

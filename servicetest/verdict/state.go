@@ -36,6 +36,9 @@ func (v *view) withState(m *history.Message, d *diagnosis) *diagnosis {
 	case v.isEarlier(m), v.setAside(m), !v.once(m):
 		return d
 	}
+	if disorder := v.whyMisplaced(m); disorder != nil {
+		return withDifferences(disorder, m.Differences)
+	}
 	return whyDifferent(m.Differences[0]).stating(m.Differences...)
 }
 

@@ -45,6 +45,18 @@ func (v *view) whyDisordered(m *history.Message) *diagnosis {
 	return outOfOrder.detailed(strings.ReplaceAll(strings.Trim(fmt.Sprint(m.Sequence), "[]"), " ", ", "))
 }
 
+// whyMisplaced is whyDisordered for a life cycle that lacks nothing, and has left something else in a store.
+func (v *view) whyMisplaced(m *history.Message) *diagnosis {
+	left, d := m.Differences[0], v.whyDisordered(m)
+	if d == nil || v.trial.FaultKind().Hazard != fault.Order || left.Event() != "" {
+		return nil
+	}
+	if isRevived := v.State.Undone && left.Whole && left.Surplus; isRevived {
+		d.cause = d.with(d.reason, "let a deletion leave a mark in "+left.Place+", also if it finds nothing there, and let no other message store what is marked")
+	}
+	return d
+}
+
 // deletedMarker returns the table of a life cycle's first row, if the handler of a later message deletes that row.
 func deletedMarker(one moment.Line) (table string) {
 	arrivals := 0

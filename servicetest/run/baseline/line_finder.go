@@ -18,7 +18,6 @@ import (
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/ledger"
-	"github.com/mqlab/mqlab/servicetest/progress"
 	"github.com/mqlab/mqlab/servicetest/run/feed"
 	"github.com/mqlab/mqlab/servicetest/run/instance"
 	"github.com/mqlab/mqlab/servicetest/run/wait"
@@ -31,7 +30,6 @@ type LineFinder struct {
 	Code       []string // the folders of the user's own code
 	Profile    *history.Profile
 	Course     *history.Course
-	Progress   *progress.Reporter
 	Clock      timing.Clock
 	Ledger     *ledger.Ledger
 	Supervisor *instance.Supervisor
@@ -74,7 +72,6 @@ const OutOfBudget = "--budget has left no time for the extra run that finds them
 
 // Find returns the sites of a path, or else the reason why there are none.
 func (l *LineFinder) Find(ctx context.Context, path moment.Line) (found []history.Site, whyNone string) {
-	l.Progress.Report(progress.Progress{Phase: progress.Locating})
 	if err := l.Waiter.Retire(ctx); err != nil {
 		return nil, "the program could not be stopped for the extra run that finds them: " + err.Error()
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -34,6 +35,7 @@ type Client struct {
 	Profile    *history.Profile
 	Supervisor *instance.Supervisor
 	Prober     *probes.Prober
+	Learns     bool // this run is the survey
 
 	running  sync.WaitGroup
 	attempts []openCall
@@ -70,6 +72,8 @@ func (c *Client) Begin(ctx context.Context, m *ledger.Message, request scenario.
 		case errors.Is(context.Cause(ctx), errUnanswered):
 			call.Fail(errUnanswered.Error())
 		case ctx.Err() != nil:
+		case c.isUsualRefusal(request.Part, call.Replies(), err):
+			call.Succeed(ctx)
 		case err != nil:
 			call.Fail(c.Describe(call.Replies(), err))
 		case EndsInError(call.Replies()):
@@ -79,6 +83,27 @@ func (c *Client) Begin(ctx context.Context, m *ledger.Message, request scenario.
 		}
 	})
 }
+
+// isUsualRefusal reports whether the program has refused a request that it takes only after a later message of its life
+// cycle. A caller who retries does not hold that message back, so the life cycle goes on. err may be nil.
+func (c *Client) isUsualRefusal(part int, answer []byte, err error) bool {
+	if !c.Profile.Source.Retries || part >= len(c.Profile.Next) {
+		return false
+	}
+	var status history.Word
+	if err != nil {
+		status = history.Word(failureStatus.FindString(c.Describe(answer, err)))
+	}
+	return ledger.Locked(c.Ledger, func() bool {
+		usual := &c.Profile.Next[part].AfterRefusal
+		if c.Learns {
+			*usual = status
+		}
+		return status != "" && status == *usual
+	})
+}
+
+var failureStatus = regexp.MustCompile(`^[45]\d\d\b`)
 
 func (c *Client) instanceFor(lane int) *ledger.Instance {
 	latest, other := c.Supervisor.Latest(), c.Supervisor.Other()

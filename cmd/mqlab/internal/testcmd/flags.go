@@ -54,12 +54,14 @@ type testFlags struct {
 	runsNext bool              // the test follows the search for its queue
 	bodies   map[string]string // the files of --message and --next, once they are read
 
-	kinds []kind // nil without a survey of the samples
+	kinds    []kind // nil without a survey of the samples
+	meetings []meeting
 	// unsurveyed is set for the stand-in of a test in the configuration file.
 	unsurveyed  *unsurveyed
 	untested    []string // see history.Setup
 	isPart      bool     // of a whole test
 	wholeReport string   // the file of --report, if this part of the test has its own
+	omission    string   // what stays untested if this meeting cannot be tried
 	about       string   // says which part of a whole test this is
 
 	name string

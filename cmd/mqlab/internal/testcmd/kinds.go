@@ -16,7 +16,6 @@ import (
 	"github.com/mqlab/mqlab/observe/wire"
 	"github.com/mqlab/mqlab/report/secret"
 	"github.com/mqlab/mqlab/scenario"
-	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/discover"
 	"github.com/mqlab/mqlab/servicetest/history"
 )
@@ -66,16 +65,18 @@ func (l *learner) takeKinds(d brokers.Driver, r searchResult) error {
 		return l.choose(d, s.Found)
 	}
 	samples, needsProducer := l.samplesOf(r)
-	for i, k := range all {
+	for _, k := range all {
 		for _, sub := range f.readersOf(s, k) {
-			own := f.kindOf(d, s, k, sub, samples)
-			own.untested = f.unordered(s, k, all[:i])
-			f.kinds = append(f.kinds, own)
+			f.kinds = append(f.kinds, f.kindOf(d, s, k, sub, samples))
 		}
 	}
+	s.Samples = samples
+	f.meetings = f.meetingsOf(d, s, all)
 	f.kinds[0].untested = append(f.kinds[0].untested, untested(s, workless)...)
-	if f.recorded.Producer = f.producer(); !needsProducer {
-		f.recorded.Producer = nil
+	producer := f.producer()
+	f.recorded.Producer = nil
+	if needsProducer {
+		f.recorded.Producer = producer
 	}
 	l.noteKinds(s, all)
 	if isWhole := len(f.kinds) == 1 && f.sample != "" && f.queue+f.topic == ""; isWhole {
@@ -112,14 +113,19 @@ func (f *testFlags) kindOf(d brokers.Driver, s discover.Survey, k discover.Kind,
 	}
 	own := kind{samples: withoutRepetitions(pick(k.Samples)), earlier: pick(k.Earlier), create: f.toCreate(s.Found, sub)}
 	own.feeds = append(slices.Clip(k.From), history.InGroup(sub.To, sub.By))
-	if own.queue = sub.To; !readsQueue(d) {
-		own.queue, own.topic, own.group = "", sub.To, sub.By
-	}
+	own.queue, own.topic, own.group = sourceOf(d, sub)
 	own.about = fmt.Sprintf("%d message(s) like sample %d, from %s", len(own.samples), k.Samples[0]+1, sub.To)
 	if k.Places != nil {
 		own.about += "; they change " + strings.Join(k.Places, ", ")
 	}
 	return own
+}
+
+func sourceOf(d brokers.Driver, sub wire.Subscription) (queue, topic, group string) {
+	if readsQueue(d) {
+		return sub.To, "", ""
+	}
+	return "", sub.To, sub.By
 }
 
 // readersOf returns the subscriptions that a kind is tested for. Several groups may read one topic.
@@ -137,19 +143,6 @@ func namesOf(subscriptions []wire.Subscription) (names []string) {
 		names = append(names, s.To)
 	}
 	return names
-}
-
-// unordered names the kinds that a kind can overtake. Only the test of a life cycle swaps two messages.
-func (f *testFlags) unordered(s discover.Survey, k discover.Kind, earlier []discover.Kind) (omissions []string) {
-	if slices.Contains(slices.Concat(f.assume, f.skip), string(fault.Order)) {
-		return nil
-	}
-	for _, other := range earlier {
-		if s.Overtakes(k, other) {
-			omissions = append(omissions, fmt.Sprintf("%s before %s", k.From[0], other.From[0]))
-		}
-	}
-	return slices.Compact(omissions)
 }
 
 // untested names the samples that no kind stands for.
@@ -190,7 +183,8 @@ func (f *testFlags) tests() (tests []*testFlags, _ error) {
 		t := *f
 		t.queue, t.topic, t.group, t.untested, t.about = k.queue, k.topic, k.group, k.untested, k.about
 		t.recorded.Messages, t.earlier, t.create = k.samples, k.earlier, slices.Concat(f.create, k.create)
-		if t.Exclude = slices.Concat(f.Exclude, fed); len(f.kinds) > 1 {
+		t.Exclude = slices.Concat(f.Exclude, fed)
+		if len(f.kinds) > 1 {
 			t.rename(f.nameOfKind(i))
 		}
 		if err := t.complete(); err != nil {
@@ -198,7 +192,7 @@ func (f *testFlags) tests() (tests []*testFlags, _ error) {
 		}
 		tests = append(tests, &t)
 	}
-	return tests, nil
+	return f.withMeetings(tests), nil
 }
 
 // nameOfKind returns a name such as orders, or orders-2 for the second kind in that queue.
@@ -215,7 +209,8 @@ func (f *testFlags) nameOfKind(i int) string {
 
 // rename gives a part of a test a name and a report of its own.
 func (f *testFlags) rename(name string) {
-	if f.name = name; f.report != "" && !console.IsStream(f.report) {
+	f.name = name
+	if f.report != "" && !console.IsStream(f.report) {
 		f.wholeReport = cmp.Or(f.wholeReport, f.report)
 		extension := filepath.Ext(f.report)
 		f.report = strings.TrimSuffix(f.report, extension) + "-" + name + extension

@@ -207,7 +207,8 @@ func (l *learner) provider(d brokers.Driver) string {
 		choices = strings.Split(os.Getenv(compose.EnvChoice), ",")
 	}
 	for _, choice := range choices {
-		if choice = strings.TrimPrefix(choice, d.Name()+"="); choice != "" && !strings.ContainsAny(choice, "=:") {
+		choice = strings.TrimPrefix(choice, d.Name()+"=")
+		if choice != "" && !strings.ContainsAny(choice, "=:") {
 			provider = choice
 		}
 	}

@@ -114,7 +114,8 @@ func (a *Tester) suite(ctx context.Context, s suiteFlags, given *pflag.FlagSet) 
 			a.Mention(err)
 			d = a.failure(f, err)
 		}
-		if all.Add(d); len(tests) == 1 {
+		all.Add(d)
+		if len(tests) == 1 {
 			all.LastLine = d.LastLine
 		}
 		all.Exit = exit.Worst(all.Exit, d.Exit)
@@ -135,7 +136,7 @@ func (a *Tester) failure(f *testFlags, err error) *report.Document {
 	why := filterOf(l).Hide(err.Error())
 	d := report.New(a.Version, exit.Code(err), []report.Run{{Lab: l.ID, Outcome: report.Failed, Exit: exit.Code(err), Error: why}})
 	d.Test = &report.Test{Outcome: report.Failed, Summary: report.NoVerdict + why, Command: []string{},
-		Name: f.name, File: f.definition(), Line: f.line}
+		Name: f.name, File: f.definition(), Line: f.line, Meeting: f.Meeting}
 	d.Runs[0].Test = f.name
 	if f.Part.Count > 0 {
 		d.Test.Part = &report.Part{Index: f.Part.Index, Count: f.Part.Count}

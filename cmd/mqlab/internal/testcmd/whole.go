@@ -26,7 +26,11 @@ func (a *Tester) runWhole(ctx context.Context, tests []*testFlags, out io.Writer
 			f.isPart = true
 			f.began, f.Budget = time.Now(), shareOf(budget, time.Since(began), len(tests)-i)
 		}
-		d, err := a.runPart(ctx, f, out)
+		run := a.runPart
+		if f.Meeting {
+			run = a.runMeeting
+		}
+		d, err := run(ctx, f, out)
 		if err != nil && len(tests) == 1 {
 			return nil, err
 		}
@@ -38,7 +42,7 @@ func (a *Tester) runWhole(ctx context.Context, tests []*testFlags, out io.Writer
 		if ctx.Err() != nil || f.FailFast && d.Exit == exit.Violated {
 			break
 		}
-		if d.Test.Undone {
+		if d.Test.Undone && !f.Meeting {
 			tests = slices.Insert(tests, i+1, f.withoutLastMessage())
 		}
 	}
@@ -50,7 +54,8 @@ func (a *Tester) runWhole(ctx context.Context, tests []*testFlags, out io.Writer
 	if ctx.Err() == nil {
 		a.compareAccepted(tests[0], whole.Runs)
 	}
-	whole.Conclude(out, len(tests)) //nolint:errcheck // as above
+	kinds := slices.DeleteFunc(slices.Clone(tests), func(f *testFlags) bool { return f.Meeting })
+	whole.Conclude(out, len(kinds)) //nolint:errcheck // as above
 	return whole, nil
 }
 
@@ -72,7 +77,7 @@ func (a *Tester) copyWorstPage(tests []*testFlags, documents []*report.Document)
 		}
 	}
 	file := tests[worst].wholeReport
-	if file == "" || documents[worst].Test.Outcome == report.Failed {
+	if hasPage := !documents[worst].Test.Started.IsZero(); file == "" || !hasPage {
 		return nil
 	}
 	page, err := os.ReadFile(tests[worst].report)
@@ -95,7 +100,7 @@ func shareOf(budget, spent time.Duration, tests int) time.Duration {
 
 // hadNoFault reports whether a test has no verdict only because no fault has struck.
 func hadNoFault(d *report.Document) bool {
-	return d.Exit == exit.Inconclusive && d.Test.Tried() == 0 && d.Runs[0].Outcome == assert.Held
+	return d.Exit == exit.Inconclusive && d.Test.Tried() == 0 && len(d.Runs) > 0 && d.Runs[0].Outcome == assert.Held
 }
 
 // join puts the documents of some kinds together. The faults of --only need not apply to each kind.

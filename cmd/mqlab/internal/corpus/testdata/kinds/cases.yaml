@@ -14,6 +14,14 @@ cases:
     why: A crash between the two commits of a deletion leaves the search entry. Only a product that was created can be deleted.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'products.py:29'}
     run: BUG=1 demo 'products 3' --fail-fast -- python products.py
+  update-revives-a-deleted-product:
+    why: A deletion removes the row, so a message that it has overtaken stores the product again.
+    truth: {verdict: NOT SAFE, hazard: order, cause: out-of-order, line: 'versions.py:28'}
+    run: BUG=1 demo 'products 3' --only 'before message' -- python versions.py
+  update-revives-a-deleted-product-fixed:
+    why: Each message stores its stage, and leaves a later stage alone.
+    truth: {verdict: SAFE, conditions: [broker]}
+    run: demo 'products 14' -- python versions.py
   life-cycle-leaves-nothing:
     why: The same deletion, as the end of a life cycle.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'products.py:29'}

@@ -7,10 +7,12 @@ prepare: |
     start_postgres
     kafka --create events --request "$POST" --message "$ORDER" --probe "$PG: SELECT id FROM orders" -- python outbox.py
   }
-  payment_states() {
+  failed_then_paid() {
     start_postgres
-    call --retry --message '{"type": "failed", "id": "order-{n}"}' --next '{"type": "paid", "id": "order-{n}"}' \
-      --seed "$PG: INSERT INTO orders VALUES ('order-{n}', 'pending')" \
+    call --retry --message '{"type": "failed", "id": "order-{n}"}' --next '{"type": "paid", "id": "order-{n}"}' "$@"
+  }
+  payment_states() {
+    failed_then_paid --seed "$PG: INSERT INTO orders VALUES ('order-{n}', 'pending')" \
       --probe "$PG: SELECT id FROM orders WHERE state = 'paid'" -- python payment_states.py
   }
   webhook() { start_postgres; call --retry --message "$ORDER" --probe "$PG: SELECT cart FROM purchases" -- python webhook.py; }
@@ -24,6 +26,14 @@ cases:
     why: Each event changes only the states that may precede it.
     truth: {verdict: SAFE}
     run: payment_states
+  refused-failure-comes-late:
+    why: The webhook of a failed attempt is refused, so its retry comes after the payment, and overwrites the state "paid".
+    truth: {verdict: NOT SAFE, hazard: order, cause: out-of-order, line: 'early_failure.py:21'}
+    run: BUG=1 failed_then_paid -- python early_failure.py
+  refused-failure-comes-late-fixed:
+    why: The failed attempt is accepted, and leaves a paid order alone.
+    truth: {verdict: SAFE}
+    run: failed_then_paid -- python early_failure.py
   mail-line-by-line:
     why: The relay repeats a mail until the server has taken it, so a crash before its mark sends the mail twice. It has no timeout.
     truth: {verdict: NOT SAFE, hazard: effects, cause: post-repeated, line: 'mail.py:30'} # an extra mail always counts
