@@ -38,7 +38,7 @@ type Finding struct {
 	Assumable   *Assumable `json:"assumable,omitempty" jsonschema:"set if the failure counts, but --assume would make it a condition"`
 	Required    bool       `json:"required,omitempty" jsonschema:"the test cannot be SAFE without this fault"`
 	Topic       string     `json:"topic,omitempty" jsonschema:"for such a fault: its entry on the manual's page Why not SAFE?"`
-	Provisional bool       `json:"provisional,omitempty" jsonschema:"the test was interrupted before its last look, which might have changed the outcome"`
+	Provisional bool       `json:"provisional,omitempty" jsonschema:"the test has ended before a repetition of the fault could confirm the failure"`
 	Cause       string     `json:"cause,omitempty" jsonschema:"a fixed word for the reason"`
 	Reason      string     `json:"reason,omitempty"`
 	Also        string     `json:"also,omitempty" jsonschema:"the reason for a loss beside a stuck program"`

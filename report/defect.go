@@ -139,6 +139,13 @@ func (d Defect) isConditional() bool { return !d.Fails() || d.Assumable != nil }
 
 func (d Defect) faults() []Defect { return append([]Defect{d}, d.Others...) }
 
+// SharesFaultWith reports whether a fault has found both defects, which may be from different times of a test.
+func (d Defect) SharesFaultWith(other Defect) bool {
+	return slices.ContainsFunc(d.faults(), func(f Defect) bool {
+		return slices.ContainsFunc(other.faults(), func(o Defect) bool { return o.Fault == f.Fault })
+	})
+}
+
 // isNoCureFor reports whether a fault shows an early ack, and another one a message that the program has given up after an
 // error. A later ack would still follow that error.
 func (d Defect) isNoCureFor(other Defect) bool {

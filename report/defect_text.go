@@ -24,15 +24,35 @@ func (d Defect) Word() string {
 // Lines returns a defect as text for a file.
 func (d Defect) Lines() []string { return d.linesFor(Unlimited) }
 
-func (d Defect) linesFor(width Width) []string {
+func (d Defect) linesFor(width Width) []string { return append(d.Preview(width), d.reproduce()...) }
+
+// Preview returns the text of a defect whose test is still running, and has not saved its lab.
+func (d Defect) Preview(width Width) []string {
 	lines := append(width.wrap(d.Word()+"  ", d.Title), "")
 	for _, line := range d.bodyFor(width.less(2)) {
 		lines = append(lines, strings.TrimRight("  "+line, " "))
 	}
-	if exists(d.Lab) {
-		lines = append(lines, "  Reproduce: mqlab run "+source.Shell(d.Lab))
-	}
 	return lines
+}
+
+// reminderFor is linesFor for a reader who has seen the preview.
+func (d Defect) reminderFor(width Width) []string {
+	return slices.Concat(width.wrap(d.Word()+"  ", d.Title+" (see above)"), width.wrap("  Found by: ", d.foundBy()), d.reproduce())
+}
+
+// readsLike reports whether two defects differ at most in the further faults that have found them.
+func (d Defect) readsLike(other Defect) bool {
+	told := func(d Defect) []string {
+		return slices.DeleteFunc(d.Preview(Unlimited), func(line string) bool { return strings.HasPrefix(line, "  Found by: ") })
+	}
+	return slices.Equal(told(d), told(other))
+}
+
+func (d Defect) reproduce() []string {
+	if !exists(d.Lab) {
+		return nil
+	}
+	return []string{"  Reproduce: mqlab run " + source.Shell(d.Lab)}
 }
 
 // Body returns the steps, the code, the diff and the account.

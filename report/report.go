@@ -29,6 +29,7 @@ type Document struct {
 	Shard    Shard      `json:"shard,omitzero" jsonschema:"set by --shard"`
 	Runs     []Run      `json:"runs"`
 	File     string     `json:"-"` // from which the document was read
+	Above    []Defect   `json:"-"` // that were printed on the same terminal while the test was running
 }
 
 // Run is the result of running a lab once, or the reason why the lab did not run.

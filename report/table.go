@@ -49,7 +49,11 @@ func (d *Document) TableFor(w io.Writer, screen Width) error {
 func (d *Document) findings(screen Width) []string {
 	lines := []string{""}
 	for _, defect := range d.Defects(d.Test.Name) {
-		lines = slices.Concat(lines, defect.linesFor(screen), []string{""})
+		text := defect.linesFor
+		if slices.ContainsFunc(d.Above, defect.readsLike) {
+			text = defect.reminderFor
+		}
+		lines = slices.Concat(lines, text(screen), []string{""})
 	}
 	return lines
 }

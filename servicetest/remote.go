@@ -93,9 +93,11 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 		case r.Failure != "":
 			return nil, conn.Explain(fmt.Errorf("in the container: %s", r.Failure))
 		case r.Result != nil:
-			h := r.Result.History
-			baseline.Quote(ctx, slices.Concat(h.Sites, h.FirstSites), baseline.Tree{Roots: t.Setup.Choice.Code, Origins: conn.Origins, Foreign: true, Hide: t.Hide})
+			t.quote(ctx, r.Result.History, conn.Origins)
 			return r.Result, interruption(ctx)
+		case r.Progress != nil && r.Progress.SoFar != nil:
+			t.quote(ctx, r.Progress.SoFar, conn.Origins)
+			fallthrough
 		default:
 			err = send(t.answer(r))
 		}
@@ -104,6 +106,11 @@ func (t *Test) delegate(ctx context.Context) (*Result, error) {
 		return nil, errors.New("interrupted")
 	}
 	return nil, fmt.Errorf("the service's container ended during the test: %w", err)
+}
+
+// quote adds the code on this machine to the source lines that were found in the container.
+func (t *Test) quote(ctx context.Context, h *history.History, origins []string) {
+	baseline.Quote(ctx, slices.Concat(h.Sites, h.FirstSites), baseline.Tree{Roots: t.Setup.Choice.Code, Origins: origins, Foreign: true, Hide: t.Hide})
 }
 
 func (t *Test) answer(r question) reply {

@@ -2,7 +2,6 @@ package experiment
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -47,7 +46,8 @@ func (r *runner) repeat(ctx context.Context, e *entry, first *trial) (*trial, er
 	var again []*trial
 	for len(again) < repetitions {
 		next, err := r.try(ctx, e, pace)
-		if errors.Is(context.Cause(ctx), ErrBudget) { // the failure must not pass for a fault that was left out
+		if r.test.isCutShort() { // the failure must not pass for a fault that was left out
+			first.Finding = r.test.judge.Unconfirmed(first.Finding)
 			return first, nil
 		}
 		if err != nil {
@@ -107,7 +107,7 @@ type defect struct {
 
 func defectOf(t *trial) defect {
 	var places []string
-	for _, m := range slices.Concat(t.Messages, t.Trial.Comparison.Earlier, []history.Message{{Differences: t.Trial.Totals}}) {
+	for _, m := range slices.Concat(t.Messages, t.Trial.Compared().Earlier, []history.Message{{Differences: t.Trial.Totals}}) {
 		for _, d := range m.Differences {
 			places = append(places, d.Place)
 		}

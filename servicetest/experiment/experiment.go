@@ -67,6 +67,7 @@ type Test struct {
 	compared        bool                             // the baseline run has its finding
 	queue           *queue
 	forecast        *history.Forecast
+	cutShort        <-chan struct{} // is closed if the user or the budget ends the test
 }
 
 // Result is a finished test.
@@ -83,6 +84,7 @@ func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
 	defer func() { err = errors.Join(err, t.pool.close()) }()
 	limited, release := t.Budget.Limit(ctx, timing.Reaction) // which leaves the time to close the worlds
 	defer release()
+	t.cutShort = limited.Done()
 	err = t.run(limited)
 	o, blocked := errors.AsType[history.Obstacle](err)
 	if failed := err != nil && !blocked && limited.Err() == nil; failed || t.latest.History == nil {
@@ -109,10 +111,19 @@ func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
 		t.findLines(limited, t.known)
 		h.NoLines = t.lines.WhyNone
 	}
-	h.Sites, h.FirstSites, h.Libraries = t.lines.Sites, t.lines.FirstSites, t.lines.Libraries
+	t.lines.addTo(h)
 	t.pool.complete(h)
 	h.Course.Started, h.Course.Ended = began, time.Now()
 	return result, nil
+}
+
+func (t *Test) isCutShort() bool {
+	select {
+	case <-t.cutShort:
+		return true
+	default:
+		return false
+	}
 }
 
 // errBaseline ends the faults of a program whose baseline run has shown a failure.
@@ -267,7 +278,7 @@ func (t *Test) result() *Result {
 	findings := verdict.Findings(h)
 	dropHarmlessSteps(h, findings)
 	h.Path, h.Course.Waited = plan.Path(&h.Profile, h.Trials), h.Course.Horizon.Reached
-	if h.Course.Stage == history.Complete && !h.Setup.Replay {
+	if h.Course.Stage == history.Complete && !h.Setup.Replay && !h.Setup.Choice.Meeting {
 		h.Table = plan.Table(h, findings, t.queue.agenda.Seen)
 	}
 	return result

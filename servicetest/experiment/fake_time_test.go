@@ -187,6 +187,38 @@ func TestFailFastEndsTheTestOnlyAfterAFailureThatCounts(t *testing.T) {
 	}
 }
 
+func TestADefectIsReportedBeforeTheTestEnds(t *testing.T) {
+	withProgram(t, runtest.MarkThenWork, func(t *testing.T, f *fakeTest) {
+		var first atomic.Pointer[history.History]
+		f.Progress = func(p progress.Progress) {
+			if p.Phase == progress.Confirmed {
+				first.CompareAndSwap(nil, p.SoFar)
+			}
+		}
+		whole := f.history(t)
+		if soFar := first.Load(); soFar == nil || failures(soFar)[inTheGap] != "skipped" || len(soFar.Trials) >= len(whole.Trials) {
+			t.Errorf("the first report of %d trials is %+v", len(whole.Trials), soFar)
+		}
+	})
+}
+
+func TestAnInterruptionKeepsAFailureThatWasSeenOnce(t *testing.T) {
+	withProgram(t, runtest.MarkThenWork, func(t *testing.T, f *fakeTest) {
+		ctx, interrupt := context.WithCancel(t.Context())
+		defer interrupt()
+		f.Setup.Choice.Only = []string{inTheGap}
+		f.Progress = func(p progress.Progress) {
+			if p.Phase == progress.Suspected {
+				interrupt()
+			}
+		}
+		result, _ := f.Run(ctx)
+		if found := verdict.Findings(result.History)[1]; found.Outcome != evidence.Lost || !found.Provisional {
+			t.Errorf("the finding is %+v", found)
+		}
+	})
+}
+
 func TestTheBudgetCutsTheFaultsOff(t *testing.T) {
 	const budget = 5 * time.Minute
 	slowAfterACrash := func(p *runtest.Process, id string) {

@@ -3,6 +3,7 @@ package experiment
 import (
 	"context"
 
+	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/progress"
 	"github.com/mqlab/mqlab/servicetest/run"
 	"github.com/mqlab/mqlab/servicetest/run/baseline"
@@ -13,6 +14,12 @@ type lines struct {
 	run.Lines
 	busy chan struct{} // a lock that suits fake time; see onceValues
 	done bool
+}
+
+func (l *lines) addTo(h *history.History) {
+	l.busy <- struct{}{}
+	defer func() { <-l.busy }()
+	h.Sites, h.FirstSites, h.Libraries = l.Sites, l.FirstSites, l.Libraries
 }
 
 // findLines performs that run, unless an earlier one has come to its end. The verdict stands without it.

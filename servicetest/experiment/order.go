@@ -37,13 +37,15 @@ func (a *Agenda) Malformed(ctx context.Context) error {
 }
 
 // open begins with the last test's failures, and with the simplest experiments: a crash in each gap of a
-// single message's path. An error and a race follow, because a real service usually has those too.
+// single message's path. The same failures at other steps follow, and then an error and a race, because a real service
+// usually has those too.
 func (a *Agenda) open(ctx context.Context) error {
 	foreseen := a.expect(a.foresee())
 	needsCrashes := func(f plan.Fault) bool { return f.NewGroup || f.Halt.Kind().Lingers() } // for the offsets and the lease
 	failed := slices.DeleteFunc(plan.Named(a.movable(foreseen), a.Failed), needsCrashes)
 	crashes, _ := plan.Crashes(a.Profile, a.Setup.Choice)
-	return a.advance(ctx, slices.Concat(failed, crashes, plan.ErrorAndRace(a.movable(foreseen)), a.basic))
+	alike := slices.DeleteFunc(plan.AtOtherSteps(a.movable(foreseen), failed), needsCrashes)
+	return a.advance(ctx, slices.Concat(failed, crashes, alike, plan.ErrorAndRace(a.movable(foreseen)), a.basic))
 }
 
 // movable returns the due faults that may begin before their turn.

@@ -34,9 +34,11 @@ type runner struct {
 	erased    []string    // see history.State
 
 	mu        sync.Mutex
+	enqueued  []*entry
 	waiting   []*entry
 	tally     tally
 	confirmed []defect
+	announced []defect
 	stalled   []fault.Hazard
 	suspects  []*entry
 }
@@ -77,6 +79,7 @@ func isConditional(f plan.Fault) bool { return f.Follows != "" }
 
 func (r *runner) enqueue(ctx context.Context, e *entry) {
 	e.previous = r.last
+	r.with(func() { r.enqueued = append(r.enqueued, e) })
 	if r.first.CompareAndSwap(nil, e) {
 		r.running.Go(r.awaitBaseline)
 	}
@@ -228,6 +231,7 @@ func (r *runner) afterFailure(ctx context.Context, failed *entry) {
 		r.test.findLines(ctx, failed.known)
 	}
 	if !setup.Choice.FailFast {
+		r.running.Go(func() { r.announce(ctx, failed) })
 		return
 	}
 	for e := failed.previous; e != nil; e = e.previous {

@@ -18,6 +18,7 @@ const (
 	Injecting Phase = "fault"
 	Injected  Phase = "finding" // a fault is over
 	Suspected Phase = "suspect" // a fault has failed once, and is about to be repeated
+	Confirmed Phase = "defect"  // a fault has shown a further defect
 	Waiting   Phase = "waiting" // a wait is long, and Progress.Name completes "waiting for"
 	Locating  Phase = "lines"   // an extra run finds the source lines
 	Sandboxed Phase = "sandbox" // Progress.Name is a line about the sandbox
@@ -36,6 +37,8 @@ type Progress struct {
 	// Trial and Output are the evidence of the finding.
 	Trial  *history.Trial
 	Output map[string]*launch.Tail
+	// SoFar has the faults that have ended when a defect is confirmed.
+	SoFar *history.History
 }
 
 // Reporter passes the reports on.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -54,7 +55,9 @@ func (a *Tester) initCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if f.driver, f.probes, f.name = tests[0].driver, tests[0].probes, tests[0].name; len(tests) > 1 {
+			tests = slices.DeleteFunc(tests, func(t *testFlags) bool { return t.Meeting })
+			f.driver, f.probes, f.name = tests[0].driver, tests[0].probes, tests[0].name
+			if len(tests) > 1 {
 				f.name = "service"
 			}
 			if err := a.ignoreLogs(ctx, tests, flags); err != nil {
@@ -68,7 +71,7 @@ func (a *Tester) initCommand() *cobra.Command {
 		}
 		err := console.CreatePrivate(ConfigFile, configHead+text)
 		if err == nil {
-			a.Say("wrote %s; check the file, then try: mqlab test --dry", ConfigFile)
+			a.Say("wrote %s; check the file, then %s", ConfigFile, a.afterInit())
 		}
 		return err
 	})
@@ -76,6 +79,13 @@ func (a *Tester) initCommand() *cobra.Command {
 	c.Flags().AddFlagSet(flags)
 	c.Flags().SetInterspersed(false)
 	return c
+}
+
+func (a *Tester) afterInit() string {
+	if a.foreseen == 0 {
+		return "try: mqlab test --dry"
+	}
+	return fmt.Sprintf("run mqlab test, which takes about %s", roundForecast(a.foreseen))
 }
 
 // entry returns a test as a part of the configuration file.

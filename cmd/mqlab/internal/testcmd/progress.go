@@ -17,7 +17,7 @@ type status struct{ counted progress.Progress }
 // next returns the line for a report. It returns false if the report says nothing about the current activity.
 func (s *status) next(p progress.Progress) (line string, changed bool) {
 	switch {
-	case p.Phase == progress.Sandboxed, p.Phase == progress.Warning:
+	case p.Phase == progress.Sandboxed, p.Phase == progress.Warning, p.Phase == progress.Confirmed:
 		return "", false
 	case p.Planned > 0 && p.Phase == progress.Waiting:
 		s.counted.Number, s.counted.Planned, s.counted.Left = p.Number, p.Planned, p.Left

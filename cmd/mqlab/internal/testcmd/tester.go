@@ -26,9 +26,10 @@ type Tester struct {
 	// WritePage writes the file of --report.
 	WritePage func(t *testreport.Test, file string) error
 
-	said    sync.Map  // the lines about the sandbox that the present test has printed
-	found   *searched // nil without such a search
-	forInit bool      // the user has not asked for the dry run
+	said     sync.Map      // the lines about the sandbox that the present test has printed
+	found    *searched     // nil without such a search
+	forInit  bool          // the user has not asked for the dry run
+	foreseen time.Duration // the sum of the forecasts of such runs
 }
 
 // Commands returns the commands of this package.
