@@ -177,10 +177,20 @@ func (t *Test) tryFaults(ctx context.Context) error {
 	if t.known.Setup.Choice.Dry {
 		finish = t.foresee
 	}
-	if err := finish(ctx); !errors.Is(err, errBaseline) {
-		return err
+	return t.unlessBaseline(finish(ctx))
+}
+
+// unlessBaseline returns the error of the faults, or nil if a run without a fault has ended them with its finding.
+func (t *Test) unlessBaseline(err error) error {
+	if race, lost := errors.AsType[judge.RaceError](err); lost {
+		t.judge.Adopt(race)
+		t.queue.finished = false
+		return nil
 	}
-	return nil
+	if errors.Is(err, errBaseline) {
+		return nil
+	}
+	return err
 }
 
 func (t *Test) prepareJudge() {

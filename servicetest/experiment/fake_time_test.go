@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -437,6 +438,33 @@ func TestFailFastEndsAtAFaultThatHasPassedOthers(t *testing.T) {
 		f.Budget = NewBudget(timing.System{}, time.Hour, 0) // ends the timers, so that a deadlock shows
 		if got := failures(f.history(t)); got["first message, before write plan: paid"] == "" {
 			t.Errorf("the failures are %v", got)
+		}
+	})
+}
+
+// A race may spare the first references, and strike in those of a fault. The program stands for it by dropping the fifth
+// message, unless something has happened before in that run.
+func TestAReferenceThatHasLostWorkIsNoNorm(t *testing.T) {
+	const crash, fifth = "six messages, before the first ack", "500000005"
+	var faultsBegun atomic.Bool
+	var starts sync.Map
+	dropsTheFifth := func(p *runtest.Process, id string) {
+		count, _ := starts.Load(p.World)
+		if !faultsBegun.Load() || !strings.HasSuffix(id, fifth) || count.(*atomic.Int32).Load() > 1 {
+			p.Store("done", id)
+		}
+		p.Ack()
+	}
+	withProgram(t, dropsTheFifth, func(t *testing.T, f *fakeTest) {
+		f.Setup.Choice.Only = []string{crash}
+		f.Program.Start = func(p *runtest.Process) {
+			count, _ := starts.LoadOrStore(p.World, new(atomic.Int32))
+			count.(*atomic.Int32).Add(1)
+		}
+		f.Progress = func(p progress.Progress) { faultsBegun.CompareAndSwap(false, p.Phase == progress.Injecting) }
+		h := f.history(t)
+		if baseline := verdict.Findings(h)[0]; baseline.Outcome != evidence.Lost || len(failures(h)) != 1 {
+			t.Errorf("the baseline run is %s, and the failures are %v", baseline.Outcome, failures(h))
 		}
 	})
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/mqlab/mqlab/sandbox/store"
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/plan"
-	"github.com/mqlab/mqlab/servicetest/run"
 	"github.com/mqlab/mqlab/servicetest/timing"
 )
 
@@ -48,27 +47,4 @@ func (j *Judge) writtenLogs(p *history.Profile) (gaps []history.Gap) {
 		}
 	}
 	return gaps
-}
-
-// raced returns a reference that lacks work which the other one has done, or zero. If only the varied one lacks it, and
-// for all messages, its later clock may be the reason.
-func (j *Judge) raced(runs *faultless) Finding {
-	if f := j.lacking(runs.watched, runs.varied); f.Messages != nil {
-		return f
-	}
-	f := j.lacking(runs.varied, runs.watched)
-	if !slices.ContainsFunc(f.Messages, func(m history.Message) bool { return m.Differences == nil }) {
-		return Finding{}
-	}
-	return f
-}
-
-func (j *Judge) lacking(reference, other run.Recording) Finding {
-	c := comparison{differences: j.usual.Lacking(other.Changes(), reference.Changes())}
-	if c.harm() == 0 {
-		return Finding{}
-	}
-	f := j.experimentOf(reference, nil).finding(c)
-	f.Trial.Comparison.Erratic = true
-	return f
 }

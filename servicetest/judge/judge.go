@@ -141,6 +141,9 @@ func (j *Judge) compare(got run.Recording, reference Reference) (Finding, error)
 	if err == nil && got.End() != nil {
 		c, err = e.compare()
 	}
+	if err == nil {
+		c, err = e.doubtReference(c)
+	}
 	if err != nil {
 		return Finding{}, err
 	}

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -51,9 +52,8 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 	if j.hasLostWithoutFault() {
 		return evidence.Lost, nil
 	}
-	j.baseline = j.raced(runs)
-	if j.hasLostWithoutFault() {
-		state.Gaps = nil
+	if race, lost := errors.AsType[RaceError](j.requireNoRace(runs.watched, runs.varied)); lost {
+		j.Adopt(race)
 		return evidence.Lost, nil
 	}
 	state.Gaps = WithGaps(state.Gaps, j.rolledBack(runs))
@@ -68,7 +68,10 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.unfollowed(), j.failing(batch, runs), j.usual.RepeatedCalls(), open, j.returningJobs(runs)))
 	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.refusedSteps(&j.history.Profile), j.writtenLogs(&j.history.Profile)))
 	state.Gaps = withSteps(state.Gaps, j.usual.UnseenSteps(j.history.Profile.One))
-	if j.baseline, err = j.compare(batch, reference); err != nil {
+	j.baseline, err = j.compare(batch, reference)
+	if race, lost := errors.AsType[RaceError](err); lost {
+		j.Adopt(race)
+	} else if err != nil {
 		return "", err
 	}
 	return j.outcomeOfBaseline(), nil

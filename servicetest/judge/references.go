@@ -227,6 +227,9 @@ func (e *experiment) repeat(c comparison) (comparison, error) {
 	if err != nil {
 		return c, err
 	}
+	if err := e.requireNoRace(first, second); err != nil {
+		return c, err
+	}
 	n := e.usual.Learn(first.Changes(), second.Changes(), second.Variation)
 	var seeded *compare.Changes
 	if e.Seeded {
