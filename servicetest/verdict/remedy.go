@@ -230,12 +230,20 @@ func (r remedy) againstRace() string {
 			return "give " + p.Table + " a unique key on the columns by which you look its row up, and let the INSERT skip a row that exists"
 		}
 	}
-	one := r.profile.One
+	one, held := r.profile.One, -1
+	next, exact := r.trial.Next()
+	if exact {
+		held = slices.IndexFunc(one, func(m moment.Moment) bool { return units.Kind(m) == units.Kind(next) })
+	}
 	for _, p := range units.Pairs(one, "SELECT", "UPDATE", "DELETE") {
-		if !one[p.First].Locks() {
+		isOver := held > p.Second && slices.ContainsFunc(one[p.Second:held], moment.Moment.TakesEffect) // and so is its lock
+		if !one[p.First].Locks() && !isOver {
 			return "lock the row of " + p.Table + " when you read it (SELECT ... FOR UPDATE), " +
 				"or first claim it with a conditional UPDATE, and go on only if that has changed a row"
 		}
+	}
+	if exact && steps.StoreOf(next) == steps.File {
+		return "lock the file from the check until the write, or give each message a file of its own"
 	}
 	if r.againstRepetition() != "" {
 		return "check for the message and claim it in one atomic step, before the work"

@@ -73,6 +73,11 @@ func TestARaceGetsALockInsteadOfTheCheckThatItHas(t *testing.T) {
 	if f := Findings(h)[1]; !strings.Contains(f.Advice, "lock the row of accounts") {
 		t.Errorf("the advice is %q", f.Advice)
 	}
+	later := moment.Moment{Verb: "write", Target: "ledger.csv"}
+	h.Profile.One, h.Trials[1].Before = append(h.Profile.One, later), &later
+	if f := Findings(h)[1]; !strings.HasPrefix(f.Advice, "lock the file") {
+		t.Errorf("the advice for a race after that update is %q", f.Advice)
+	}
 }
 
 func TestIgnoreIsNotOfferedForTheWork(t *testing.T) {

@@ -40,6 +40,12 @@ for attempt in range(5):
     except OSError: time.sleep(1)
 ack()
 """
+APPEND = """
+ledger = Path("ledger")
+if not ledger.exists() or order not in ledger.read_text():
+    with ledger.open("a") as file: file.write(order + "\\n")
+ack()
+"""
 RACE = "if mark(order): put(get() + 1)\ndb.commit(); ack()"
 
 
@@ -63,6 +69,7 @@ class ModelTest(unittest.TestCase):
             REJECT: 'an error at "POST pay"',
             RETRY: 'an outage at "POST pay"',
             RACE: "a second instance",
+            APPEND: 'a second instance while the first waits before "(read|open|write) ledger"',
         }.items():
             with self.subTest(handler):
                 self.assertRegex(check(handler), expected)

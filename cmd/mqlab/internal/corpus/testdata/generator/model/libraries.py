@@ -99,6 +99,7 @@ class File:
 
     def __init__(self, process: Process, name: str) -> None:
         self.process, self.files, self.name = process, process.world.files, name
+        self.appends = False
 
     def exists(self) -> bool:
         return self.name in self.files
@@ -109,12 +110,13 @@ class File:
 
     def open(self, mode: str) -> nullcontext["File"]:
         with self.process.statement("disk", f"open {self.name}", OSError):
-            self.files[self.name] = self.files.get(self.name, "") if mode == "a" else ""
+            self.appends = mode == "a"
+            self.files[self.name] = self.files.get(self.name, "") if self.appends else ""
         return nullcontext(self)
 
     def write(self, text: str) -> None:
         with self.process.statement("disk", f"write {self.name}", OSError):
-            self.files[self.name] += text
+            self.files[self.name] = self.files[self.name] + text if self.appends else text
 
     def write_text(self, text: str) -> None:
         with self.open("w"):

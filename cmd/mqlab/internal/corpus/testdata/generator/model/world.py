@@ -63,4 +63,5 @@ class World:
         return places
 
     def is_local(self, place: str) -> bool:
-        return place.startswith("file") or place.startswith("table") and self.database.local
+        """A program with a database server can have replicas, so its files must bear a second instance too."""
+        return self.database.local and place.startswith(("file", "table"))
