@@ -36,6 +36,7 @@ func Main(args []string) int {
 	// A closed pipe must fail the write instead of killing a run. Catch SIGPIPE, because child
 	// processes would inherit an ignored signal.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
+	boundGarbage()
 	a := newApp(os.Stdout, os.Stderr)
 	cmd := a.root()
 	cmd.SetArgs(args)

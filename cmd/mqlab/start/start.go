@@ -15,13 +15,13 @@ import (
 
 const variable = "HOST_PROC"
 
-// gcPercent replaces Go's default of 100, with which the first collection starts at 4 MB. GOMAXPROCS=1
+// GCPercent replaces Go's default of 100, with which the first collection starts at 4 MB. GOMAXPROCS=1
 // and a prefaulted heap give no measurable gain.
-const gcPercent = 400
+const GCPercent = 400
 
 func init() {
 	if _, found := syscall.Getenv("GOGC"); !found {
-		debug.SetGCPercent(gcPercent)
+		debug.SetGCPercent(GCPercent)
 	}
 }
 

@@ -77,7 +77,7 @@ func (r Recorder) deliver(m *Message, d *wire.Delivery, tested bool) {
 	if m.Owed == 0 && !m.Settled.IsZero() {
 		m.Away = max(m.Away, r.Moved.Sub(m.Settled))
 	}
-	repeated := m.traffic.Deliver(d, traffic.Circumstances{Tested: tested, Struck: m.trial.Struck(), Held: m.Copies[d.At] != nil})
+	repeated := m.traffic.Deliver(d, traffic.Circumstances{Sent: m.Parcel.Body, Tested: tested, Struck: m.trial.Struck(), Held: m.Copies[d.At] != nil})
 	if repeated {
 		m.work.AttemptFailed()
 	}

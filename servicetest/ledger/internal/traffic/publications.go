@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"slices"
 
 	"github.com/mqlab/mqlab/observe/moment"
@@ -54,7 +55,7 @@ func (m *Log) publication(p wire.Publication) history.Publication {
 // another destination than the event's own.
 func (m *Log) passesOn(p wire.Publication) bool {
 	for i, event := range m.Published {
-		if m.read[string(m.bodies[i])] && bytes.Contains(p.Body, m.bodies[i]) {
+		if bytes.Contains(p.Body, m.bodies[i]) && m.read[sha256.Sum256(m.bodies[i])] {
 			return event.To != p.To
 		}
 	}

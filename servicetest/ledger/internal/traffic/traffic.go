@@ -4,6 +4,7 @@ package traffic
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"slices"
 
 	"github.com/mqlab/mqlab/observe/wire"
@@ -18,7 +19,7 @@ type Log struct {
 	Coming int    // the copies that mqlab has sent and the proxy has not seen
 
 	id       string          // of the first delivery
-	read     map[string]bool // the bodies of all deliveries
+	read     map[digest]bool // the bodies of all deliveries
 	returns  int             // the current series; see Returns
 	bodies   [][]byte        // of Published
 	ownEvent bool            // the program has published the message itself
@@ -28,8 +29,10 @@ type Log struct {
 	arrivals []arrival // of those parts, in the same order
 }
 
+type digest = [sha256.Size]byte
+
 // Of returns the empty log of a message.
-func Of(m *history.Message) Log { return Log{Message: m, read: map[string]bool{}} }
+func Of(m *history.Message) Log { return Log{Message: m, read: map[digest]bool{}} }
 
 // HasPosition reports whether a delivery comes from a topic.
 func HasPosition(d *wire.Delivery) bool { return d.At != wire.Position{} }
@@ -39,6 +42,8 @@ type Circumstances struct {
 	Tested bool // it comes from a queue or topic to which the test sends
 	Struck bool // the fault of the message's trial has struck
 	Held   bool // an instance has got the same position of a topic, and has not acknowledged it
+	// Sent is the body that mqlab has sent. The log shares it, because a run may have many large messages.
+	Sent []byte
 }
 
 // Deliver notes a delivery, and reports whether it repeats one that the program has not acknowledged.
@@ -47,7 +52,10 @@ func (m *Log) Deliver(d *wire.Delivery, c Circumstances) (repeated bool) {
 	m.noteRead(d.Body)
 	newPart := m.arrives(d)
 	if m.Deliveries == 0 {
-		m.Owed, m.Body, m.id = 1+m.Coming, bytes.Clone(d.Body), d.ID
+		m.Owed, m.Body, m.id = 1+m.Coming, c.Sent, d.ID
+		if c.Sent == nil || !bytes.Equal(c.Sent, d.Body) {
+			m.Body = bytes.Clone(d.Body)
+		}
 		m.compare()
 		m.count(d)
 		return false
@@ -74,7 +82,7 @@ func (m *Log) isRequeued(d *wire.Delivery) bool {
 	if HasPosition(d) || d.Redelivered != "true" {
 		return false
 	}
-	nextStep := len(d.Body) > 0 && !m.read[string(d.Body)] && m.causeOf(d) >= 0
+	nextStep := len(d.Body) > 0 && !m.read[sha256.Sum256(d.Body)] && m.causeOf(d) >= 0
 	return !nextStep
 }
 
@@ -104,7 +112,7 @@ func (m *Log) renames(d *wire.Delivery) bool {
 
 func (m *Log) noteRead(body []byte) {
 	if len(m.read) < timing.MostWork && len(body) > 0 {
-		m.read[string(body)] = true
+		m.read[sha256.Sum256(body)] = true
 	}
 }
 
