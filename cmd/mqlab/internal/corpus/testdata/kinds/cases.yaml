@@ -16,7 +16,7 @@ cases:
     run: BUG=1 demo 'products 3' --fail-fast -- python products.py
   update-revives-a-deleted-product:
     why: A deletion removes the row, so a message that it has overtaken stores the product again.
-    truth: {verdict: NOT SAFE, hazard: order, cause: out-of-order, line: 'versions.py:28'}
+    truth: {verdict: NOT SAFE, hazard: order, cause: out-of-order, line: 'versions.py:26'}
     run: BUG=1 demo 'products 3' --only 'before message' -- python versions.py
   update-revives-a-deleted-product-fixed:
     why: Each message stores its stage, and leaves a later stage alone.

@@ -63,5 +63,5 @@ class World:
         return places
 
     def is_local(self, place: str) -> bool:
-        """A program with a database server can have replicas, so its files must bear a second instance too."""
-        return self.database.local and place.startswith(("file", "table"))
+        """A file does not count, because a slow handler's message goes to a second instance, which checks it too."""
+        return self.database.local and place.startswith("table")
