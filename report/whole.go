@@ -42,9 +42,11 @@ func (d Defect) Brief() string {
 	return d.Word() + " at " + ShortPlace(d.Place)
 }
 
+// Planned counts the tests of one service, also those that have not run.
+type Planned struct{ Kinds, Meetings int }
+
 // Conclude gives the tests of one service their common verdict, and writes it below a line for each test and each defect.
-// planned counts the kinds of message, also those whose tests have not run.
-func (d *Document) Conclude(w io.Writer, planned int) error {
+func (d *Document) Conclude(w io.Writer, planned Planned) error {
 	lines := []string{""}
 	for _, t := range d.Tests {
 		lines = append(lines, t.Name+": "+t.Verdict())
@@ -71,10 +73,10 @@ func (d *Document) Conclude(w io.Writer, planned int) error {
 
 func isEmpty(text string) bool { return text == "" }
 
-func verdictOf(tests []Test, defects, planned int) string {
+func verdictOf(tests []Test, defects int, planned Planned) string {
 	ofKinds, ofMeetings := map[assert.Outcome]int{}, map[assert.Outcome]int{}
 	var faults, tested, meetings int
-	var partial bool
+	partial := len(tests) < planned.Kinds+planned.Meetings
 	var conditions []string
 	for _, t := range tests {
 		if t.Meeting {
@@ -86,18 +88,18 @@ func verdictOf(tests []Test, defects, planned int) string {
 		}
 		faults, partial, conditions = faults+t.Tried(), partial || t.Partial, append(conditions, t.Conditions...)
 	}
-	kinds := fmt.Sprintf("%d kinds of message", planned)
+	kinds := fmt.Sprintf("%d kinds of message", planned.Kinds)
 	switch held := ofKinds[assert.Held]; {
 	case ofKinds[assert.Violated]+ofMeetings[assert.Violated] > 0:
 		return "NOT SAFE: " + counted(defects, "defect") + whereFound(ofKinds[assert.Violated], ofMeetings[assert.Violated], kinds)
 	case held < tested:
-		return fmt.Sprintf("INCONCLUSIVE: %d of %s have no verdict", planned-held, kinds)
+		return fmt.Sprintf("INCONCLUSIVE: %d of %s have no verdict", planned.Kinds-held, kinds)
 	case ofMeetings[assert.Held] < meetings:
 		return "INCONCLUSIVE: there is no verdict on the order of " + kinds
 	case tests[0].Dry:
 		return "The baseline run worked for " + kinds + "; no fault was tried."
 	}
-	line := fmt.Sprintf("%s: %s found no defect in %s", Passing(partial || tested < planned), counted(faults, "fault"), kinds)
+	line := fmt.Sprintf("%s: %s found no defect in %s", Passing(partial), counted(faults, "fault"), kinds)
 	if conditions = slices.Compact(slices.Sorted(slices.Values(conditions))); conditions != nil {
 		line += "; " + counted(len(conditions), "condition")
 	}

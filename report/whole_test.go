@@ -15,7 +15,7 @@ func TestSeveralKindsAreSafeOnlyIfEachIs(t *testing.T) {
 		"INCONCLUSIVE: 1 of 2 kinds of message have no verdict":  {safe, {Outcome: Failed}},
 		"NOT SAFE: 1 defect in 1 of 2 kinds of message":          {{Outcome: assert.Inconclusive}, {Outcome: assert.Violated}},
 	} {
-		if got := verdictOf(tests, 1, 2); got != want {
+		if got := verdictOf(tests, 1, Planned{Kinds: 2}); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -26,11 +26,13 @@ func TestSeveralKindsAreSafeOnlyIfEachIs(t *testing.T) {
 		"PASSED: 10 faults found no defect in 2 kinds of message":              {safe, safe, {Outcome: assert.Held, Partial: true, Meeting: true}},
 		"INCONCLUSIVE: there is no verdict on the order of 2 kinds of message": {safe, safe, {Outcome: Failed, Meeting: true}},
 	} {
-		if got := verdictOf(tests, 1, 2); got != want {
+		if got := verdictOf(tests, 1, Planned{Kinds: 2}); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	if got := verdictOf([]Test{safe}, 0, 2); got[:6] != "PASSED" {
-		t.Errorf("without the second kind, got %q", got)
+	for _, planned := range []Planned{{Kinds: 3}, {Kinds: 2, Meetings: 1}} {
+		if got := verdictOf([]Test{safe, safe}, 0, planned); got[:6] != "PASSED" {
+			t.Errorf("without the last of %+v, got %q", planned, got)
+		}
 	}
 }

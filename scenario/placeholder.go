@@ -61,14 +61,16 @@ func numberLength() int { return len(strconv.FormatInt(FreshNumber(), 10)) }
 func IsUUID(text string) bool { return wholeUUID().MatchString(text) }
 
 // NumberedLike returns a template for an ID of a text message, in the form of that ID. Different IDs stay different, unless
-// they are mere numbers.
+// they are mere numbers. It keeps all of an ID or nothing, because no filter would recognize a part of a secret.
 func NumberedLike(id string) string {
 	const objectID = 24 // hexadecimal digits in MongoDB
-	switch {
+	switch digest := UUIDStart(id); {
 	case strings.Trim(id, "0123456789") == "":
 		return Placeholder
-	case IsUUID(id), len(id) >= objectID && strings.Trim(id, "0123456789abcdef") == "":
-		return UUIDStart(id) + id[len(UUIDStart(id)):len(id)-lastGroup] + padding(numberLength()) + Placeholder
+	case IsUUID(id):
+		return digest + "-aaaa-4aaa-8aaa-" + padding(numberLength()) + Placeholder
+	case len(id) >= objectID && strings.Trim(id, "0123456789abcdef") == "":
+		return digest + strings.Repeat("a", len(id)-len(digest)-numberLength()) + Placeholder
 	}
 	return id + "-" + Placeholder
 }

@@ -34,7 +34,10 @@ func (s Survey) Kinds() (kinds []Kind, workless []int) {
 			at[t.path()], kinds = len(kinds), append(kinds, Kind{Trace: t, Samples: []int{i}})
 		}
 	}
-	words := s.words()
+	words := make([]map[string]bool, len(s.Samples))
+	for i, sample := range s.Samples {
+		words[i] = wordsOf(sample)
+	}
 	kinds = withFirstMessages(kinds, words)
 	if s.Blind != "" { // the program would not get through the earlier samples
 		return kinds, workless
@@ -43,14 +46,6 @@ func (s Survey) Kinds() (kinds []Kind, workless []int) {
 		kinds[i].Earlier = s.earlier(kinds[i].Samples, words)
 	}
 	return kinds, workless
-}
-
-func (s Survey) words() []map[string]bool {
-	words := make([]map[string]bool, len(s.Samples))
-	for i, sample := range s.Samples {
-		words[i] = wordsOf(sample)
-	}
-	return words
 }
 
 // withFirstMessages joins each kind with a single message to a later kind whose first message that is. A first message often

@@ -11,13 +11,16 @@ import (
 	"github.com/mqlab/mqlab/scenario"
 )
 
-// surveyOf takes a line for each sample, as in "QUEUE | BODY | PLACE PLACE".
+// surveyOf takes a line for each sample, as in "QUEUE | BODY | PLACE PLACE |ROW|ROW".
 func surveyOf(lines ...string) (s Survey) {
 	for _, line := range lines {
 		parts := strings.Split(line, "|")
 		places := strings.Fields(parts[2])
 		s.Samples = append(s.Samples, message.Sample{Body: parts[1]})
-		s.Traces = append(s.Traces, Trace{Work: places, Places: places})
+		s.Traces = append(s.Traces, Trace{Work: places, Places: places, Rows: map[string]bool{}})
+		for _, row := range parts[3:] {
+			s.Traces[len(s.Traces)-1].Rows[row] = true
+		}
 		if queue := strings.TrimSpace(parts[0]); queue != "" {
 			s.Traces[len(s.Traces)-1].From = []string{queue}
 		}
@@ -86,8 +89,14 @@ func TestTheLifeCycleOfAMeeting(t *testing.T) {
 			surveyOf("c |p1 e1 2027-01-09T10:11| t", "c |p2 e2 2027-01-09T11:12| t", "d |p1 e3| t", "d |p2 e4| t"),
 			"c p1-{n} e1-{n} 2027-01-09T10:11, d p1-{n} e3-{n}, ",
 		},
-		"a number that is rarer than an amount": {
-			surveyOf("c |7 100| t", "c |8 100| t", "d |7 100| t"), "c {n} 100, d {n} 100, ",
+		"an amount that two things share": {
+			surveyOf("c |7 250| t|t 7|sum", "c |8 100| t|t 8|sum", "u |8 1| t|t 8|sum", "u |9 250| t|t 9|sum", "e |8 250| t|t 8|sum"),
+			"c {n} 100, u {n} 1, e {n} 250, ",
+		},
+		"a number without a common row": {surveyOf("c |7 100| t|t 7", "d |8 100| t|t 8"), ""},
+		"a time is no ID, and has none": {
+			surveyOf("c |17 2027-01-09T23:17:05Z| t|t 17", "d |17 2027-01-09T23:17:05Z| t|t 17"),
+			"c {n} 2027-01-09T23:17:05Z, d {n} 2027-01-09T23:17:05Z, ",
 		},
 		"single samples with UUIDs": {
 			surveyOf("c |CreatedV1 "+product+"| t", "d |DeletedV1 "+product+" "+event+"| t"),
@@ -100,7 +109,7 @@ func TestTheLifeCycleOfAMeeting(t *testing.T) {
 		for _, s := range c.survey.LifeCycle(m) {
 			got += s.To + " " + s.Body + ", "
 		}
-		if got != c.want {
+		if got != c.want || strings.Contains(got, event[9:18]) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
@@ -126,7 +135,7 @@ func TestChangedPlacesAreThoseBetweenTwoLooks(t *testing.T) {
 		return d
 	}
 	before, after := look(map[string]string{"kept": "1", "set": "1", "gone": "1"}), look(map[string]string{"kept": "1", "set": "2", "new": "1"})
-	if got := fmt.Sprint(changedPlaces(before, after, &scenario.Test{})); got != "[{gone false -1} {new false 1} {set false 0}]" {
+	if got := fmt.Sprint(changedPlaces(before, after, &scenario.Test{})); got != "[{gone false -1 []} {new false 1 []} {set false 0 []}]" {
 		t.Errorf("the places are %s", got)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mqlab/mqlab/internal/lazy"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/scenario"
 )
@@ -20,10 +21,30 @@ func looksLikeID(w string) bool { return strings.ContainsAny(w, digits) }
 
 func isNumber(w string) bool { return strings.Trim(w, digits) == "" }
 
-// Meeting is a sample, an earlier one of another kind, and the ID that they share.
+// timeOrWord keeps a time in one piece, so that no part of it passes for an ID.
+var timeOrWord = lazy.Regexp(`\d{4}-\d\d-\d\d(?:[T ]\d[\d:.+]*Z?)?|\d\d:\d\d:[\d.]+|` + wordPattern)
+
+var startsLikeATime = lazy.Regexp(`^(\d{4}-\d\d-\d\d(T| |$)|\d\d:)`)
+
+// ids returns the words of each sample that may be IDs.
+func (s Survey) ids() []map[string]bool {
+	all := make([]map[string]bool, len(s.Samples))
+	for i, sample := range s.Samples {
+		all[i] = map[string]bool{}
+		for _, w := range timeOrWord().FindAllString(textOf(sample), -1) {
+			if looksLikeID(w) && !startsLikeATime().MatchString(w) {
+				all[i][w] = true
+			}
+		}
+	}
+	return all
+}
+
+// Meeting is a sample, an earlier one of another kind, and an ID that they share.
 type Meeting struct {
 	earlier, later int
 	id             string
+	row            string // the most specific one that both have changed; may be empty
 }
 
 // Meets reports whether a message of a kind can overtake one of an earlier kind that has the same ID, and changes the
@@ -33,45 +54,68 @@ func (s Survey) Meets(later, earlier Kind) (_ Meeting, can bool) {
 	if later.From[0] == earlier.From[0] || !sharesPlace {
 		return Meeting{}, false
 	}
-	words, uses := s.words(), map[string]int{}
-	for _, all := range words {
-		for w := range all {
-			uses[w]++
+	ids, count := s.ids(), tally{ids: map[string]int{}, rows: map[string]int{}}
+	for i, t := range s.Traces {
+		for id := range ids[i] {
+			count.ids[id]++
+		}
+		for row := range t.Rows {
+			count.rows[row]++
 		}
 	}
-	first := map[string]int{}
-	for _, i := range slices.Backward(earlier.Samples) {
-		for w := range words[i] {
-			first[w] = i
-		}
-	}
-	var all []Meeting
+	var best []Meeting
 	for _, j := range later.Samples {
-		for w := range words[j] {
-			if i, shared := first[w]; shared && looksLikeID(w) {
-				all = append(all, Meeting{min(i, j), max(i, j), w})
+		for _, i := range earlier.Samples {
+			row := count.rarestRow(s.Traces[i], s.Traces[j])
+			for id := range ids[j] {
+				if ids[i][id] {
+					best = []Meeting{slices.MinFunc(append(best, Meeting{min(i, j), max(i, j), id, row}), count.byPromise)}
+				}
 			}
 		}
 	}
-	if all == nil {
+	if best == nil {
 		return Meeting{}, false
 	}
-	// What many samples share is rather a type, and a mere number may be an amount.
-	rank := func(m Meeting) int {
-		if isNumber(m.id) {
-			return 2*uses[m.id] + 1
+	return best[0], true
+}
+
+// tally says how many samples have each ID, and how many change each row.
+type tally struct{ ids, rows map[string]int }
+
+// rarestRow returns the row that two samples and the fewest others have changed, or "".
+func (t tally) rarestRow(a, b Trace) (rarest string) {
+	for row := range a.Rows {
+		if b.Rows[row] && (rarest == "" || cmp.Or(t.rows[row]-t.rows[rarest], strings.Compare(row, rarest)) < 0) {
+			rarest = row
 		}
-		return 2 * uses[m.id]
 	}
-	return slices.MinFunc(all, func(a, b Meeting) int {
-		return cmp.Or(rank(a)-rank(b), a.later-b.later, len(b.id)-len(a.id), strings.Compare(a.id, b.id))
-	}), true
+	return rarest
+}
+
+// byPromise puts first the meeting that is most likely about one thing. A row that many samples change is a total, what many
+// of them say is a type, and a mere number may be an amount.
+func (t tally) byPromise(a, b Meeting) int {
+	unless := func(holds bool) int {
+		if holds {
+			return 0
+		}
+		return 1
+	}
+	rank := func(m Meeting) []int {
+		namesRow := slices.Contains(word().FindAllString(m.row, -1), m.id)
+		return []int{unless(m.row != ""), t.rows[m.row], unless(!isNumber(m.id)), unless(namesRow), t.ids[m.id], m.later, m.earlier}
+	}
+	return cmp.Or(slices.Compare(rank(a), rank(b)), strings.Compare(a.id, b.id))
 }
 
 // LifeCycle returns the two samples of a meeting, after those that lead up to them. Each has placeholders for its IDs, and
-// names its queue or topic. The result is nil if a sample is binary.
+// names its queue or topic. The result is nil if a sample is binary, or if the two may share only an amount.
 func (s Survey) LifeCycle(m Meeting) (cycle []message.Sample) {
-	words, paths := s.words(), map[string]bool{s.Traces[m.earlier].path(): true, s.Traces[m.later].path(): true}
+	if m.row == "" && isNumber(m.id) {
+		return nil
+	}
+	words, paths := s.ids(), map[string]bool{s.Traces[m.earlier].path(): true, s.Traces[m.later].path(): true}
 	var chain []int
 	for i, t := range s.Traces[:m.earlier] {
 		if t.From != nil && words[i][m.id] && !paths[t.path()] {
@@ -110,8 +154,7 @@ func (s Survey) ownIDs(sample int, words []map[string]bool) []string {
 		}
 	}
 	return slices.DeleteFunc(slices.Collect(maps.Keys(words[sample])), func(w string) bool {
-		const longestTime = len("2006-01-02T15")
-		if mayBeTimeOrAmount := isNumber(w) || isNumber(w[:1]) && len(w) <= longestTime; mayBeTimeOrAmount || !looksLikeID(w) {
+		if isNumber(w) { // it may be an amount
 			return true
 		}
 		if peers == nil { // nothing else tells an ID from a type
@@ -123,7 +166,7 @@ func (s Survey) ownIDs(sample int, words []map[string]bool) []string {
 
 func withTemplates(s message.Sample, templates map[string]string) message.Sample {
 	replace := func(text string) string {
-		return word().ReplaceAllStringFunc(text, func(w string) string { return cmp.Or(templates[w], w) })
+		return timeOrWord().ReplaceAllStringFunc(text, func(w string) string { return cmp.Or(templates[w], w) })
 	}
 	inFields := func(fields []message.Field) []message.Field {
 		fields = slices.Clone(fields)

@@ -19,6 +19,8 @@ type Trace struct {
 	From   []string // the queues or topics that have delivered it or its consequences, in that order; nil if none has
 	Work   []string // the statements, the events and the changed places, sorted and without the sample's own IDs
 	Places []string // the names of those places
+	// Rows has the place and the key of each row that it has added, changed or removed.
+	Rows map[string]bool
 }
 
 func (t Trace) path() string {
@@ -48,8 +50,9 @@ func blindTraces(targets []string) []Trace {
 // place is a table, a family of keys or files, or a mock.
 type place struct {
 	name   string
-	isFree bool // the program can make up such a name for each message
-	growth int  // the sign of the change in its rows
+	isFree bool     // the program can make up such a name for each message
+	growth int      // the sign of the change in its rows
+	keys   []string // of those rows
 }
 
 func traceOf(s message.Sample, e entry, places []place) (t Trace) {
@@ -67,8 +70,11 @@ func traceOf(s message.Sample, e entry, places []place) (t Trace) {
 			t.From = append(t.From, from)
 		}
 	}
-	t.Work = e.steps
+	t.Work, t.Rows = e.steps, map[string]bool{}
 	for _, p := range places {
+		for _, key := range p.keys {
+			t.Rows[p.name+" "+key] = true
+		}
 		if p.isFree {
 			p.name = general(p.name)
 		}
@@ -99,21 +105,32 @@ func changedPlaces(before, after store.Difference, test *scenario.Test) (places 
 		if t.Kind == scenario.ProbeSQLite { // a server shows its statements instead, and an upsert is the same for any row
 			p.growth = cmp.Compare(len(added), len(gone))
 		}
+		for _, r := range slices.Concat(gone, added) {
+			if r.Key != "" {
+				p.keys = append(p.keys, r.Key)
+			}
+		}
 		places = append(places, p)
 	}
 	return places
 }
 
-var word = lazy.Regexp(`[\pL\pN]+(?:[-@][\pL\pN]+)*`)
+const wordPattern = `[\pL\pN]+(?:[-@][\pL\pN]+)*`
 
-// wordsOf returns the names, the IDs and the numbers in a sample.
-func wordsOf(s message.Sample) map[string]bool {
+var word = lazy.Regexp(wordPattern)
+
+func textOf(s message.Sample) string {
 	texts := []string{string(wire.Unzipped(s.RawBody())), s.RawKey(), s.RoutingKey, s.Tag}
 	for _, f := range slices.Concat(s.Headers, s.Properties) {
 		texts = append(texts, f.Value)
 	}
+	return strings.Join(texts, "\n")
+}
+
+// wordsOf returns the names, the IDs and the numbers in a sample.
+func wordsOf(s message.Sample) map[string]bool {
 	words := map[string]bool{}
-	for _, w := range word().FindAllString(strings.Join(texts, " "), -1) {
+	for _, w := range word().FindAllString(textOf(s), -1) {
 		words[w] = true
 	}
 	return words

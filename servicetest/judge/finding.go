@@ -75,14 +75,13 @@ func (e *experiment) complete(m *history.Message, differences []compare.Differen
 // weighed returns the differences of a fault, of which only the records of an error still count as bookkeeping.
 func (e *experiment) weighed(c comparison, kind *fault.Kind) []compare.Difference {
 	differences := slices.Clone(c.differences)
-	isReordered := kind == fault.Swap || kind == fault.Collide
-	lacksNotes := isReordered && e.usual.OnlyNotesMissing(differences)
+	lacksNotes := kind.Hazard == fault.Order && e.usual.OnlyNotesMissing(differences)
 	countsAttempts := c.harm() > 0 && e.usual.OnlyAttempts(differences, e.got.Changes())
 	if e.undone {
 		markMissedDeletions(differences, kind)
 	}
-	if comesLate := isReordered || kind == fault.SendAgain; comesLate && e.history.Profile.Refused() != nil {
-		doubtAdditions(differences)
+	if e.history.Profile.Refused() != nil {
+		doubtAdditions(differences, kind)
 	}
 	for i, d := range differences {
 		if countsAttempts && d.Weight == compare.Harmful {
@@ -105,10 +104,13 @@ func (e *experiment) weighed(c comparison, kind *fault.Kind) []compare.Differenc
 }
 
 // doubtAdditions is for a request that is refused in its turn, so that no reference has its work. When it comes later,
-// it may add that work. It must not replace a state that a later message has stored.
-func doubtAdditions(differences []compare.Difference) {
+// it may add that work. It must not replace or remove what a later message has stored.
+func doubtAdditions(differences []compare.Difference, kind *fault.Kind) {
+	if comesLate := kind.Hazard == fault.Order || kind == fault.SendAgain; !comesLate {
+		return
+	}
 	for i, d := range differences {
-		if d.Weight == compare.Harmful && !d.Replaced {
+		if isRemoved := d.Whole && !d.Surplus; d.Weight == compare.Harmful && !d.Replaced && !isRemoved {
 			differences[i].Weight = compare.Doubtful
 			differences[i].Text += ", which may be the work of a request that is refused without the fault"
 		}

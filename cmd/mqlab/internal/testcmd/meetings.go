@@ -120,26 +120,38 @@ func (a *Tester) runMeeting(ctx context.Context, f *testFlags, out io.Writer) (*
 	if err != nil {
 		return nil, err
 	}
-	hasBaseline := d.Runs[0].Outcome == assert.Held
-	if isCutShort := ctx.Err() != nil || f.Only != nil && hasBaseline; isCutShort || hasBaseline && d.Test.Tried() > 0 {
+	why := whyUntested(d)
+	if why == "" || ctx.Err() != nil {
 		_, err := text.WriteTo(out)
 		return d, err
 	}
 	if f.wholeReport != "" {
 		a.Mention(os.Remove(f.report))
 	}
-	d = a.untestedMeeting(f)
-	for _, line := range append(d.Test.Objection(), d.Test.LastLine) {
+	d = a.untestedMeeting(f, why)
+	for _, line := range slices.Concat([]string{why}, d.Test.Objection(), []string{d.Test.LastLine}) {
 		fmt.Fprintln(out, source.Printable(line, ' ')) //nolint:errcheck // a.Out records the error
 	}
 	return d, nil
 }
 
-func (a *Tester) untestedMeeting(f *testFlags) *report.Document {
+// whyUntested returns why a meeting has had no faults to try, or "".
+func whyUntested(d *report.Document) string {
+	isOfOrder := func(r report.Run) bool { return r.Report.Finding.Hazard == string(fault.Order) }
+	switch baseline := d.Runs[0]; {
+	case baseline.Outcome != assert.Held:
+		return "their baseline run with new IDs has not worked: " + baseline.Report.Finding.Reason
+	case !slices.ContainsFunc(d.Runs, isOfOrder):
+		return "with new IDs, one of these messages changes nothing"
+	}
+	return ""
+}
+
+func (a *Tester) untestedMeeting(f *testFlags, why string) *report.Document {
 	omission := verdict.NotTested + ": " + f.omission
-	line := report.Passing(true) + ": " + omission + "; with new IDs, these messages do not do their work"
+	line := report.Passing(true) + ": " + omission
 	t := &report.Test{
-		Outcome: assert.Held, Partial: true, Meeting: true, Summary: line, LastLine: line, RequireSafe: f.RequireSafe,
+		Outcome: assert.Held, Partial: true, Meeting: true, Summary: line + "; " + why, LastLine: line, RequireSafe: f.RequireSafe,
 		Command: []string{}, Name: f.name, File: f.definition(), Line: f.line,
 	}
 	if !scenario.MatchesAny(f.Waive, omission) {

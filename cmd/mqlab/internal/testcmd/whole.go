@@ -55,7 +55,7 @@ func (a *Tester) runWhole(ctx context.Context, tests []*testFlags, out io.Writer
 		a.compareAccepted(tests[0], whole.Runs)
 	}
 	kinds := slices.DeleteFunc(slices.Clone(tests), func(f *testFlags) bool { return f.Meeting })
-	whole.Conclude(out, len(kinds)) //nolint:errcheck // as above
+	whole.Conclude(out, report.Planned{Kinds: len(kinds), Meetings: len(tests) - len(kinds)}) //nolint:errcheck // as above
 	return whole, nil
 }
 
