@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"io"
+	"iter"
 	"slices"
 	"strings"
 
@@ -42,6 +43,30 @@ func (d Defect) Brief() string {
 	return d.Word() + " at " + ShortPlace(d.Place)
 }
 
+// Failures yields each defect that fails the tests of one service, with the name of the first test that has it. The kinds of
+// message may share the code that has a mistake, and several meetings may need the same cure.
+func (d *Document) Failures() iter.Seq2[string, Defect] {
+	return func(yield func(string, Defect) bool) {
+		var known []Defect
+		for _, t := range d.tests() {
+			earlier := known
+			for _, found := range d.Defects(t.Name) {
+				isSame := func(o Defect) bool {
+					lacksLine := t.Meeting && o.Hazard == found.Hazard && (o.Place == nil || found.Place == nil)
+					return o.Advice == found.Advice && (o.Brief() == found.Brief() || lacksLine)
+				}
+				if !found.Fails() || slices.ContainsFunc(earlier, isSame) {
+					continue
+				}
+				known = append(known, found)
+				if !yield(t.Name, found) {
+					return
+				}
+			}
+		}
+	}
+}
+
 // Planned counts the tests of one service, also those that have not run.
 type Planned struct{ Kinds, Meetings int }
 
@@ -51,18 +76,12 @@ func (d *Document) Conclude(w io.Writer, planned Planned) error {
 	for _, t := range d.Tests {
 		lines = append(lines, t.Name+": "+t.Verdict())
 	}
-	var defects []Defect
-	for _, t := range d.Tests {
-		earlier := len(defects) // the kinds may share the code that has a mistake
-		for _, found := range d.Defects(t.Name) {
-			isKnown := func(o Defect) bool { return o.Brief() == found.Brief() && o.Advice == found.Advice }
-			if found.Fails() && !slices.ContainsFunc(defects[:earlier], isKnown) {
-				defects = append(defects, found)
-				lines = append(lines, strings.Join(slices.DeleteFunc([]string{found.Word(), t.Name, ShortPlace(found.Place), found.Title}, isEmpty), "  "))
-			}
-		}
+	defects := 0
+	for name, found := range d.Failures() {
+		defects++
+		lines = append(lines, strings.Join(slices.DeleteFunc([]string{found.Word(), name, ShortPlace(found.Place), found.Title}, isEmpty), "  "))
 	}
-	d.LastLine = verdictOf(d.Tests, len(defects), planned)
+	d.LastLine = verdictOf(d.Tests, defects, planned)
 	for _, line := range append(lines, d.LastLine) {
 		if _, err := fmt.Fprintln(w, source.Printable(line, ' ')); err != nil {
 			return err

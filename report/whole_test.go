@@ -1,9 +1,12 @@
 package report
 
 import (
+	"maps"
 	"testing"
 
 	"github.com/mqlab/mqlab/assert"
+	"github.com/mqlab/mqlab/evidence"
+	"github.com/mqlab/mqlab/observe/moment"
 )
 
 func TestSeveralKindsAreSafeOnlyIfEachIs(t *testing.T) {
@@ -34,5 +37,18 @@ func TestSeveralKindsAreSafeOnlyIfEachIs(t *testing.T) {
 		if got := verdictOf([]Test{safe, safe}, 0, planned); got[:6] != "PASSED" {
 			t.Errorf("without the last of %+v, got %q", planned, got)
 		}
+	}
+}
+
+func TestTwoMeetingsWithOneCureHaveOneDefect(t *testing.T) {
+	t.Parallel()
+	var d Document
+	for name, place := range map[string]*moment.Frame{"a": {File: "app.py", Line: 7}, "b": nil} {
+		f := &evidence.Finding{Fault: "swap", Hazard: "order", Outcome: evidence.Lost, Advice: "leave a mark"}
+		d.Tests = append(d.Tests, Test{Name: name, Meeting: true})
+		d.Runs = append(d.Runs, Run{Test: name, Report: &assert.Report{Finding: f}, Story: &Story{Place: place}})
+	}
+	if got := maps.Collect(d.Failures()); len(got) != 1 {
+		t.Errorf("got %d defects", len(got))
 	}
 }

@@ -185,3 +185,14 @@ func TestAStoredMessageWasNotAcknowledgedTooEarly(t *testing.T) {
 		t.Errorf("the finding is %+v", f)
 	}
 }
+
+func TestASlowCallIsBlamedOnItsLease(t *testing.T) {
+	call := moment.Line{{Verb: moment.Send, Target: "bank", Text: "POST /charges"}}
+	h := followed(t, "redone", call, call, call)
+	post := history.Post{Server: "bank", Line: "POST /charges", Probed: true}
+	h.Trials[1].Held, h.Messages[1].Work.Posts = time.Second, []history.Post{post, post}
+	f := Findings(h)[1]
+	if f.Cause != overran.word || !strings.HasSuffix(f.Advice, "(the lease is now 1s)") || strings.Contains(f.Advice, "database") {
+		t.Errorf("the cause is %s, and the advice %q", f.Cause, f.Advice)
+	}
+}

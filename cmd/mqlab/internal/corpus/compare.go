@@ -48,11 +48,8 @@ func failureOf(f *evidence.Finding) string { return cmp.Or(f.Hazard, baseline) +
 
 func needsNoFault(failure string) bool { return strings.HasPrefix(failure, baseline+"/") }
 
-func defectsOf(d *report.Document, test string) (all []defect) {
-	for _, found := range d.Defects(test) {
-		if !found.Fails() {
-			continue
-		}
+func defectsOf(d *report.Document) (all []defect) {
+	for _, found := range d.Failures() {
 		next := defect{line: cmp.Or(report.ShortPlace(found.Place), noLine), failures: []string{failureOf(found.Finding)}}
 		next.assumable = found.Assumable != nil
 		for _, other := range found.Others {
@@ -74,7 +71,7 @@ func reasonsOf(d *report.Document, t *report.Test) []string {
 }
 
 func resultOf(verdict string, d *report.Document) result {
-	r := result{verdict: verdict}
+	r := result{verdict: verdict, defects: defectsOf(d)}
 	tests := d.Tests // from mqlab.yaml, or for several kinds of message
 	if d.Test != nil {
 		tests = []report.Test{*d.Test}
@@ -82,7 +79,7 @@ func resultOf(verdict string, d *report.Document) result {
 	held, partial := len(tests) > 0, false
 	for _, t := range tests {
 		r.conditions, r.starts = append(r.conditions, t.Conditions...), r.starts+t.Starts
-		r.defects, r.reasons = append(r.defects, defectsOf(d, t.Name)...), append(r.reasons, reasonsOf(d, &t)...)
+		r.reasons = append(r.reasons, reasonsOf(d, &t)...)
 		held, partial = held && t.Outcome == assert.Held, partial || t.Partial || t.Dry
 	}
 	if held && verdict != tooSlow { // the exit code of PASSED depends on the flags

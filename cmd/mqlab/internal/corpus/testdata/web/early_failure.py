@@ -1,4 +1,4 @@
-"""Makes an order of a cart that is paid. A failed attempt is refused until the order exists, and the provider retries."""
+"""Makes an order of a cart that is paid. With BUG, a failed attempt is refused until the order exists."""
 
 import contextlib
 import json
