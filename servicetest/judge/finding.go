@@ -80,7 +80,7 @@ func (e *experiment) weighed(c comparison, kind *fault.Kind) []compare.Differenc
 	if e.undone {
 		markMissedDeletions(differences, kind)
 	}
-	if e.history.Profile.Refused() != nil {
+	if e.got.History.Profile.Refused() != nil {
 		doubtAdditions(differences, kind)
 	}
 	for i, d := range differences {
