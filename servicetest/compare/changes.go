@@ -10,8 +10,6 @@
 //   - An event's key or header with a generated ID or a time is not compared. If two events differ only there, the loss of
 //     one is missed. The same holds for a destination to which the first three messages send nothing.
 //   - A placeholder that only a recovery writes passes for a generated ID of the same form, unless two faults leave it.
-//   - A row that only a failure writes passes for a count of attempts if its only value is a small number that is not in the
-//     message.
 //   - A file that only a recovery writes passes for a temporary file if the program has files with random names beside it.
 //   - The positive control takes a transaction, a script or a pipeline as a whole. After 32 steps of a message, it
 //     covers only the first step of each kind. It leaves out foreign tables and the extended attributes of files.

@@ -5,11 +5,9 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
-	"github.com/mqlab/mqlab/internal/digits"
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/sandbox/store"
 	"github.com/mqlab/mqlab/scenario"
@@ -23,7 +21,7 @@ type Difference struct {
 	Weight  Weight
 	Follows bool // from a clearer difference
 	Record  bool // the place holds work, but this row may only record a failure
-	// MayCompensate is set for a whole row that only a failure writes, and that is more than a count of attempts.
+	// MayCompensate is set for a whole row that only a failure writes. Even a count of attempts looks like a refund of one piece.
 	MayCompensate bool
 
 	at      slot // without a column for a whole row
@@ -228,7 +226,7 @@ func (c *comparison) addExtra(r *row) {
 		}
 		d.Weight = Doubtful
 	case !c.written[d.at]:
-		d.Weight, d.MayCompensate = Bookkeeping, !c.countsAttempts(r)
+		d.Weight, d.MayCompensate = Bookkeeping, true
 	}
 	if !c.repeats(d) {
 		d.Got = c.describeRow(r)
@@ -244,24 +242,6 @@ func (r *row) hasExpiredIn(run *state) bool { return r.Expires && !r.Until.After
 func (c *comparison) isLeftoverLock(r *row, d Difference) bool {
 	isMadeByRun := !r.untouched && r.was == nil && !c.seedPlaces[r.place]
 	return r.Expires && d.unused && isMadeByRun
-}
-
-// countsAttempts reports whether a row holds nothing but a message's number and a count of its attempts.
-func (c *comparison) countsAttempts(r *row) bool {
-	counts := 0
-	for column, value := range r.Values {
-		_, isTime := timeOf(value, c.got.Began)
-		if isTime || column == store.ExpiryColumn || len(c.got.numbers.in(value)) > 0 {
-			continue
-		}
-		n, err := strconv.Atoi(value)
-		fits := err == nil && n >= 1 && n <= c.got.Attempts
-		if isOfMessage := slices.Contains(digits.All(c.Message, 1), value); !fits || isOfMessage {
-			return false
-		}
-		counts++
-	}
-	return counts == 1
 }
 
 // InCounter reports whether a difference is in a counter that supplies IDs.

@@ -34,21 +34,14 @@ func TestAKeyOfTheSnapshotIsNoLeftoverLock(t *testing.T) {
 	}
 }
 
-func TestOnlyACountOfAttemptsIsSureToBeNoCompensation(t *testing.T) {
+func TestEachRowThatOnlyAFailureWritesMayBeACompensation(t *testing.T) {
 	t.Parallel()
 	const order = `orders {"id":"$1"}`
 	n := learned([]string{order}, nil)
-	n.Message = `{"id": "{n}", "quantity": 1}`
-	for row, want := range map[string]bool{
-		`attempts {"m":"$1","count":2}`:   false,
-		`credits {"m":"$1","amount":-7}`:  true,
-		`refunds {"m":"$1"}`:              true,
-		`refunds {"m":"$1","amount":49}`:  true,
-		`returns {"m":"$1","quantity":1}`: true,
-	} {
+	for _, row := range []string{`refunds {"m":"$1"}`, `refunds {"m":"$1","amount":49}`, `returns {"m":"$1","pieces":1}`} {
 		got := run(4, order, row)
 		got.Attempts = 2
-		if found := n.Compare(run(3, order), got, nil); len(found) != 1 || found[0].MayCompensate != want {
+		if found := n.Compare(run(3, order), got, nil); len(found) != 1 || !found[0].MayCompensate {
 			t.Errorf("%s gives %+v", row, found)
 		}
 	}

@@ -23,13 +23,37 @@ func (j *Judge) refusedSteps(p *history.Profile) (gaps []history.Gap) {
 		if !m.Failed || !plan.ChangesWork(p, m) || slices.ContainsFunc(all, succeeds) {
 			continue
 		}
-		step := cmp.Or(m.Operation, m.Label())
-		if _, table := units.Table(m); !j.test().Exempts(cmp.Or(table, step)) {
+		if step, place := stepAndPlace(m); !j.test().Exempts(place) {
 			why := fmt.Sprintf("the server has refused %q for every message, so that work is never done", step)
-			gaps = WithGaps(gaps, []history.Gap{{Place: cmp.Or(table, step), Why: why}})
+			gaps = WithGaps(gaps, []history.Gap{{Place: place, Why: why}})
 		}
 	}
 	return gaps
+}
+
+// uncommittedSteps returns a gap for each transaction on a message's path that has no commit. The program may intend a
+// rollback, and a function may only read, so neither is sure to be a loss.
+func (j *Judge) uncommittedSteps(p *history.Profile) (gaps []history.Gap) {
+	mayHaveChanged := func(m moment.Moment) bool { return m.SQL && plan.ChangesWork(p, m) && !m.Unchanged }
+	endsIt := func(m moment.Moment) bool { return m.Failed || m.Commits() || !m.Reads && !m.InTransaction }
+	for _, unit := range units.Of(p.One) {
+		first := slices.IndexFunc(unit.Moments, mayHaveChanged)
+		if first < 0 || slices.ContainsFunc(unit.Moments, endsIt) {
+			continue
+		}
+		if step, place := stepAndPlace(unit.Moments[first]); !j.test().Exempts(place) {
+			why := fmt.Sprintf("no commit follows %q, so whatever it writes is lost", step)
+			gaps = WithGaps(gaps, []history.Gap{{Place: place, Why: why}})
+		}
+	}
+	return gaps
+}
+
+// stepAndPlace names a statement, and the place by which --ignore exempts it.
+func stepAndPlace(m moment.Moment) (step, place string) {
+	_, table := units.Table(m)
+	step = cmp.Or(m.Operation, m.Label())
+	return step, cmp.Or(table, step)
 }
 
 // writtenLogs returns a gap for each file that gets lines for the messages, and that is named like a log. The program never

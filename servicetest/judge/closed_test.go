@@ -52,3 +52,32 @@ func TestALogWithLinesForMessagesIsAGap(t *testing.T) {
 		t.Errorf("the gaps are %q", got)
 	}
 }
+
+func TestATransactionWithoutACommitIsAGap(t *testing.T) {
+	t.Parallel()
+	statement := func(name string, change func(*moment.Moment)) moment.Moment {
+		m := moment.Moment{Verb: moment.Send, Target: "db", SQL: true, Unit: 1, Operation: name, InTransaction: true}
+		if change != nil {
+			change(&m)
+		}
+		return m
+	}
+	alone := func(m *moment.Moment) { m.InTransaction = false }
+	insert, commit := statement("INSERT INTO audit", nil), statement("COMMIT of INSERT INTO audit", alone)
+	rollback := statement("ROLLBACK", func(m *moment.Moment) { m.InTransaction, m.Reads = false, true })
+	for name, c := range map[string]struct {
+		path moment.Line
+		want []string
+	}{
+		"a rollback":           {moment.Line{insert, rollback}, []string{"audit"}},
+		"a function left open": {moment.Line{statement("SELECT note", nil)}, []string{"note"}},
+		"a commit":             {moment.Line{insert, commit}, nil},
+		"no transaction":       {moment.Line{statement("INSERT INTO audit", alone)}, nil},
+		"no changed row":       {moment.Line{statement("DELETE FROM holds", func(m *moment.Moment) { m.Unchanged = true })}, nil},
+		"a poll":               {moment.Line{statement("SELECT claim", func(m *moment.Moment) { m.Background = true })}, nil},
+	} {
+		if got := placesOfGaps(new(Judge).uncommittedSteps(&history.Profile{One: c.path})); !slices.Equal(got, c.want) {
+			t.Errorf("%s: the gaps are %q", name, got)
+		}
+	}
+}

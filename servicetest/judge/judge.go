@@ -5,8 +5,8 @@
 // # Blind spots
 //
 //   - A later message can hide damage if it belongs to the fault, or if a Kafka consumer needs it to commit.
-//   - A step that is never committed goes unnoticed in a stored function or a COPY; if the client library keeps it back or
-//     rolls it back; in SQLite with an exclusive write-ahead log; and if it names no message and follows the ack.
+//   - A step that the client library keeps back, or that SQLite never commits to an exclusive write-ahead log, shows only as
+//     a table that was never changed.
 //   - A job whose ack has no effect goes unnoticed if it never comes back, unless it waits in a stream or a list of Redis.
 //   - An exception that the program prints for each message rules out SAFE, as does a statement that is always refused. A
 //     plain error text does not, nor does one that stays in a buffer or that a timer prints too.

@@ -66,8 +66,9 @@ func (j *Judge) Learn(batch run.Recording, reference Reference) (evidence.Outcom
 	}
 	open := openTransactions(batch, runs.watched, runs.varied)
 	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.unfollowed(), j.failing(batch, runs), j.usual.RepeatedCalls(), open, j.returningJobs(runs)))
-	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.refusedSteps(&j.history.Profile), j.writtenLogs(&j.history.Profile)))
-	state.Gaps = withSteps(state.Gaps, j.usual.UnseenSteps(j.history.Profile.One))
+	p := &j.history.Profile
+	state.Gaps = WithGaps(state.Gaps, slices.Concat(j.refusedSteps(p), j.uncommittedSteps(p), j.writtenLogs(p)))
+	state.Gaps = withSteps(state.Gaps, j.usual.UnseenSteps(p.One))
 	j.baseline, err = j.compare(batch, reference)
 	if race, lost := errors.AsType[RaceError](err); lost {
 		j.Adopt(race)

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/mqlab/mqlab/scenario/fault"
@@ -101,22 +102,33 @@ func (e *experiment) orders(reference run.Recording) [][]string {
 		return [][]string{e.got.Changes().Numbers}
 	}
 	shown, observed := e.usual.Order(reference.Changes(), e.got.Changes()), observedOrder(e.got)
-	if shown == nil || slices.Equal(shown, observed) || e.overtakesLeadIn(shown, observed) {
+	if impossible := e.overtakesLeadIn(shown) && !e.hasLateWork; impossible || shown == nil || slices.Equal(shown, observed) {
 		return [][]string{observed}
 	}
 	return [][]string{shown, observed}
 }
 
-// overtakesLeadIn reports whether an order is impossible, because it puts a message before the one that the program had
-// finished ahead of the fault. Such an order would explain away a row that still names that message as the latest.
-func (e *experiment) overtakesLeadIn(order, observed []string) bool {
+// overtakesLeadIn reports whether an order puts a message before the one that the program had finished ahead of the
+// fault. Such an order would explain away a row that still names that message as the latest. Only late work can cause it.
+func (e *experiment) overtakesLeadIn(order []string) bool {
 	episode := e.got.Script.Episodes[0]
-	if episode.Fault == nil || episode.Messages == nil || e.hasLateWork {
+	if order == nil || episode.Fault == nil || episode.Messages == nil {
 		return false
 	}
 	leadIn := episode.Messages[0].Number
-	wasFinished := observed[0] == leadIn && e.messages[0].Deliveries <= 1
+	wasFinished := observedOrder(e.got)[0] == leadIn && e.messages[0].Deliveries <= 1
 	return wasFinished && order[0] != leadIn
+}
+
+// unseenOrder returns a gap for each harm that only such an order explains.
+func (e *experiment) unseenOrder(differences []compare.Difference) (gaps []history.Gap) {
+	const why = "after the fault %q, %s. Only a timer that has taken the messages in another order would explain that"
+	for _, d := range differences {
+		if d.Weight == compare.Harmful {
+			gaps = WithGaps(gaps, []history.Gap{{Place: d.Place, Why: fmt.Sprintf(why, e.got.Script.Episodes[0].Fault.Name, d.Text), Differs: true}})
+		}
+	}
+	return gaps
 }
 
 // asRecords reports whether the failed requests of a run have only left records of their failure.
@@ -176,6 +188,9 @@ func (e *experiment) closest(expected expectation, pace wait.Pace, exact bool) (
 			continue
 		}
 		c, err := e.against(comparison{expectation: expected, script: script}, e.usual.Noise, nil)
+		if e.overtakesLeadIn(order) {
+			c.gaps = e.unseenOrder(best.differences)
+		}
 		if err != nil || c.harm() == 0 {
 			return c, err
 		}

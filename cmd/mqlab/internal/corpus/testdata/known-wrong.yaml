@@ -124,6 +124,9 @@ closed-before-commit:
 closed-before-commit-of-journal:
   says: PASSED
   why: A closed connection looks like a rollback, which the program may intend.
+function-rolled-back:
+  says: PASSED
+  why: The program may intend the rollback, and the function may only read.
 claim-without-lock:
   line: 'claim.py:19'
   why: The request that fetches a job precedes its path, so the repeated write stands in.

@@ -53,6 +53,14 @@ cases:
     why: The same defect with a rollback journal, whose removal looks like a commit.
     truth: {verdict: NOT SAFE, hazard: baseline, cause: never-committed, line: 'audit_wal.py:19'}
     run: BUG=1 CLOSE=1 JOURNAL=DELETE orders -- python audit_wal.py
+  function-rolled-back:
+    why: The call of a function is rolled back for every message.
+    truth: {verdict: NOT SAFE, hazard: baseline, cause: never-committed, line: 'audit_pool.py:16'}
+    run: BUG=1 orders --server postgres --setup 'psql -q "$PG" -f audit.sql' -- python audit_pool.py
+  function-rolled-back-fixed:
+    why: The call is committed before the ack.
+    truth: {verdict: SAFE, conditions: [poison]}
+    run: orders --server postgres --setup 'psql -q "$PG" -f audit.sql' -- python audit_pool.py
   multi-without-exec:
     why: Redis queues the last command, and drops it with the connection.
     truth: {verdict: NOT SAFE, hazard: baseline, cause: never-committed, line: 'audit_redis.py:13'}
