@@ -123,12 +123,13 @@ func (s *Stack) read(ctx context.Context, service Service) error {
 	}
 	// With all profiles, a missing env_file of an inactive profile is an error. Compose then resolves
 	// the active profiles, or else the service's own profile.
+	attempts := [][]string{{"--profile", "*", "config"}, {"config"}}
+	if service.Name != "" {
+		attempts = append(attempts, []string{"config", service.Name})
+	}
 	var first error
-	for i, args := range [][]string{{"--profile", "*", "config"}, {"config"}, {"config", service.Name}} {
-		resolved, err := s.run(ctx, nil, slices.Concat(file, args)...)
-		if s.project.file = (object{}); err == nil {
-			err = yaml.Unmarshal(resolved, &s.project.file)
-		}
+	for i, args := range attempts {
+		err := s.resolve(ctx, slices.Concat(file, args))
 		if err == nil && service.Name == "" {
 			return nil
 		} else if err == nil && (i == 0 || s.project.services()[service.Name] != nil) {
@@ -137,6 +138,23 @@ func (s *Stack) read(ctx context.Context, service Service) error {
 		first = cmp.Or(first, err)
 	}
 	return fmt.Errorf("read the compose file: %w", first)
+}
+
+// resolve takes the project that Compose prints. Version 1 may print only its usage, and still succeed.
+func (s *Stack) resolve(ctx context.Context, args []string) error {
+	resolved, err := s.run(ctx, nil, args...)
+	if err != nil {
+		return err
+	}
+	var file object
+	if err := yaml.Unmarshal(resolved, &file); err != nil {
+		return err
+	}
+	if file == nil {
+		return fmt.Errorf("%s has printed no project", strings.Join(s.tool, " "))
+	}
+	s.project.file = file
+	return nil
 }
 
 // prepare rewrites the project for the test.
