@@ -41,6 +41,16 @@ func (n *notes) refuse(place, advice string) {
 	}
 }
 
+// takeBack corrects the advice for a refused address on which the program now listens itself.
+func (n *notes) takeBack(address string) {
+	n.mu.Lock()
+	wasRefused := slices.Contains(n.refused, address)
+	n.mu.Unlock()
+	if wasRefused {
+		n.add("own port", address+" is the program's own, and was not open yet; it needs no flag")
+	}
+}
+
 // Say adds a line for the user.
 func (s *Sandbox) Say(subject, text string) { s.notes.add(subject, text) }
 

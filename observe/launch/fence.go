@@ -27,6 +27,8 @@ type Fence struct {
 	Broker *Launcher
 	// Sandbox confines every program and helper command, and may be nil. It requires Closed, and a Broker behind this fence.
 	Sandbox Sandbox
+	// Listening gets each address that a program in the sandbox binds. It may be nil.
+	Listening func(address string)
 
 	moved  movedPorts
 	visits atomic.Int64

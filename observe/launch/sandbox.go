@@ -95,6 +95,9 @@ func (s inSandbox) enclose(l *Launcher, t *tracer.Options, i *instance) {
 	t.Bound = func(address string) {
 		f.note(&f.own, listener(address))
 		f.note(&f.exact, address)
+		if f.Listening != nil {
+			f.Listening(listener(address))
+		}
 	}
 	t.Relay = func(server string) string {
 		if inside := isSocket(server) && f.Way(server) == ""; inside && !f.has(&f.allowed, canonical(server)) {
