@@ -1,6 +1,7 @@
 package discover
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"github.com/mqlab/mqlab/brokers"
 	"github.com/mqlab/mqlab/internal/message"
 	"github.com/mqlab/mqlab/observe/wire"
+	"github.com/mqlab/mqlab/sandbox"
 	"github.com/mqlab/mqlab/sandbox/probe"
 	"github.com/mqlab/mqlab/sandbox/store"
 	"github.com/mqlab/mqlab/scenario"
@@ -40,20 +42,38 @@ type Survey struct {
 // Survey shows which way each sample takes through the program. tested is the queue or topic that the user has named, if any.
 // limit bounds the time, unless it is 0. The sandbox must have a broker.
 func (p Program) Survey(ctx context.Context, d brokers.Driver, tested string, limit time.Duration) (s Survey, err error) {
-	saved, err := p.box.Save(ctx)
-	if err != nil {
-		return s, err
-	}
-	defer func() { err = errors.Join(err, saved.Close()) }()
 	f := feeding{Program: p, driver: d, tested: tested, looks: true}
 	if limit > 0 {
 		f.end = time.Now().Add(limit)
 	}
+	for range mostLateDatabases + 1 {
+		if s, err = f.survey(ctx); !errors.Is(err, sandbox.ErrOutdated) {
+			break
+		}
+	}
+	return s, err
+}
+
+// mostLateDatabases bounds the databases that a program first uses for a message. Each makes the survey begin again.
+const mostLateDatabases = 8
+
+// survey begins with a snapshot. After sandbox.ErrOutdated, the next one has the missing database.
+func (f feeding) survey(ctx context.Context) (s Survey, err error) {
+	saved, err := f.box.Save(ctx)
+	if err != nil {
+		return s, err
+	}
+	defer func() {
+		if errors.Is(err, sandbox.ErrOutdated) {
+			err = cmp.Or(f.box.Restore(ctx, saved), err)
+		}
+		err = errors.Join(err, saved.Close())
+	}()
 	if s, err = f.all(ctx); err != nil || s.Blind != "" || !pathsDiffer(s.Traces) {
 		return s, err
 	}
 	// A timer may have written while a sample was handled. It is unlikely to meet the same sample again.
-	if err := p.box.Restore(ctx, saved); err != nil {
+	if err := f.box.Restore(ctx, saved); err != nil {
 		return s, err
 	}
 	f.pause = shiftedStart
@@ -113,6 +133,7 @@ func (f feeding) each(ctx context.Context, running subscribed, targets []string)
 		message.Route
 	}
 	traces, isRead, expectsAck := make([]Trace, len(targets)), map[way]bool{}, true
+	common := commonWords(f.Samples)
 	before, err := f.look(ctx)
 	for i := 0; i < len(targets) && err == nil; i++ {
 		sample := f.Samples[i]
@@ -137,7 +158,7 @@ func (f feeding) each(ctx context.Context, running subscribed, targets []string)
 		if e.changes {
 			after, err = f.look(ctx)
 		}
-		traces[i], before = traceOf(sample, e, changedPlaces(before, after, f.Test)), after
+		traces[i], before = traceOf(sample, common, e, changedPlaces(before, after, f.Test)), after
 	}
 	return traces, "", err
 }

@@ -119,7 +119,7 @@ func TestATraceHasNoWordOfItsSample(t *testing.T) {
 	t.Parallel()
 	work := func(user string) string {
 		e := entry{from: []string{"q"}, steps: []string{"HSET"}}
-		return traceOf(message.Sample{Body: `{"user": "` + user + `"}`}, e, []place{{name: "cart:" + user, isFree: true}}).path()
+		return traceOf(message.Sample{Body: `{"user": "` + user + `"}`}, nil, e, []place{{name: "cart:" + user, isFree: true}}).path()
 	}
 	if work("ada") != work("bob") {
 		t.Errorf("the paths are %s and %s", work("ada"), work("bob"))

@@ -3,6 +3,7 @@ package discover
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -55,11 +56,24 @@ type place struct {
 	keys   []string // of those rows
 }
 
-func traceOf(s message.Sample, e entry, places []place) (t Trace) {
+// commonWords returns the words that all of several samples have. They tell no sample from another.
+func commonWords(samples []message.Sample) (common map[string]bool) {
+	if len(samples) < 2 {
+		return nil
+	}
+	common = wordsOf(samples[0])
+	for _, s := range samples[1:] {
+		words := wordsOf(s)
+		maps.DeleteFunc(common, func(w string, _ bool) bool { return !words[w] })
+	}
+	return common
+}
+
+func traceOf(s message.Sample, common map[string]bool, e entry, places []place) (t Trace) {
 	own := wordsOf(s)
 	general := func(name string) string {
 		return moment.General(word().ReplaceAllStringFunc(name, func(w string) string {
-			if own[w] {
+			if own[w] && !common[w] {
 				return "*"
 			}
 			return w

@@ -22,6 +22,10 @@ cases:
     why: Each message stores its stage, and leaves a later stage alone.
     truth: {verdict: SAFE, conditions: [broker]}
     run: demo 'products 14' -- python versions.py
+  views-counted-twice:
+    why: A redelivery counts a view again. The survey of the messages is the first to use Redis.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: total-repeated, line: 'views.py:19'}
+    run: demo 'products 3' --only 'before the ack' -- python views.py
   life-cycle-leaves-nothing:
     why: The same deletion, as the end of a life cycle.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'products.py:29'}
