@@ -4,30 +4,25 @@ package protect
 import (
 	"context"
 	"slices"
-	"strings"
 
-	"github.com/mqlab/mqlab/observe/mock"
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/observe/operation"
 	"github.com/mqlab/mqlab/servicetest/ledger"
 	"github.com/mqlab/mqlab/servicetest/protect/harm"
-	"github.com/mqlab/mqlab/servicetest/run/clock"
 )
 
 // Data stops the program before a change that may damage the user's data.
 type Data struct {
 	Guard    *harm.Guard
 	Ledger   *ledger.Ledger
-	Fence    clock.Fence // may be nil
 	RealTime bool
 }
 
-// Temporary reports whether a server ends with the test.
+// Temporary reports whether a server ends with the test, and so has the program's clock. That includes the program's own
+// ports.
 func (d *Data) Temporary(server string) bool {
-	if strings.HasPrefix(server, mock.Prefix) {
-		return true
-	}
-	return d.Fence != nil && d.Fence.Serves(server)
+	inside, _ := d.Guard.Sandbox.Holds(server)
+	return inside
 }
 
 // Inspect kills the program if a change or a publish of an instance may do harm.

@@ -49,7 +49,7 @@ func (r *running) addProtection() {
 		Began: e.Began, Ours: ours, Message: r.Scenario.Templates(), Locate: r.Done.Stores.Locate, Disposable: r.Test.Disposable, Sandbox: r.world,
 		Earlier: r.known.Edits,
 	})
-	data := &protect.Data{Guard: guard, Ledger: r.Ledger, Fence: e.Fence, RealTime: e.Time == nil}
+	data := &protect.Data{Guard: guard, Ledger: r.Ledger, RealTime: e.Time == nil}
 	if !r.known.Surveyed() || e.Shared.older.Load() == nil { // the guard is about to read the older texts, which later runs then hide too
 		e.Shared.older.Store(guard.Older)
 	}

@@ -36,10 +36,12 @@ func (s *Supervisor) Terminate(ctx context.Context, i *ledger.Instance) {
 	s.Ledger.With(func(*ledger.Records) { i.Retiring = true })
 	i.Process.Signal(s.Ledger.StopSignal, true)
 	began := s.Clock.Now()
-	if s.Profile.Source.Commits && !s.Loop.Until(ctx, forShutdown, timing.Promptly, i.Ended) { // it has had the time to commit
-		s.HastenEnd(ctx, i)
+	left := s.PlannedGrace()
+	mayOnlyWait := !s.Profile.Source.Jobs && (s.Profile.Source.Commits || !s.Profile.Process.Stubborn)
+	if mayOnlyWait && !s.Loop.Until(ctx, forShutdown, timing.Promptly, i.Ended) { // it has had the time to commit
+		left -= s.HastenEnd(ctx, i)
 	}
-	s.AwaitEnd(ctx, i, s.PlannedGrace()-s.Clock.Since(began))
+	s.AwaitEnd(ctx, i, max(timing.Promptly, left-s.Clock.Since(began)))
 }
 
 // PlannedGrace returns the grace period of a stop that is not a fault.
@@ -50,16 +52,20 @@ func (s *Supervisor) PlannedGrace() time.Duration {
 	return s.Profile.Process.Grace
 }
 
-// HastenEnd skips the time in which a signalled instance only waits: a worker for its last poll, and the member of a
-// group for the heartbeat that ends a rebalance.
-func (s *Supervisor) HastenEnd(ctx context.Context, i *ledger.Instance) {
-	purpose, step, most := clock.NextTimer, timing.Promptly, timing.HeartbeatWait
-	if s.Profile.Source.Jobs {
-		purpose, step, most = clock.Shortcut, time.Second, s.Profile.Process.Grace
-	} else if !s.Profile.Source.Commits {
-		return
+// HastenEnd skips the time in which a signalled instance only waits: a worker for its last poll, the member of a
+// group for the heartbeat that ends a rebalance, and a service for the pauses of its shutdown.
+// It returns the part of the grace period that has passed that way. A group's broker keeps real time, so none has there.
+func (s *Supervisor) HastenEnd(ctx context.Context, i *ledger.Instance) (nudged time.Duration) {
+	purpose, step, most, source := clock.NextTimer, timing.Promptly, s.Profile.Process.Grace, s.Profile.Source
+	if source.Jobs {
+		purpose, step = clock.Shortcut, time.Second
+	} else if source.Commits {
+		most = timing.HeartbeatWait
 	}
 	s.Loop.Await(ctx, forShutdown, s.PlannedGrace(), func(now loop.State) loop.Action {
+		if !source.Commits {
+			nudged = now.Nudged
+		}
 		switch {
 		case i.Ended(), !now.Clock.Skips(purpose), now.Passed+now.Nudged > most:
 			return loop.Stop()
@@ -68,6 +74,7 @@ func (s *Supervisor) HastenEnd(ctx context.Context, i *ledger.Instance) {
 		}
 		return loop.Hurry(purpose, step).After(timing.LeastQuiet)
 	})
+	return nudged
 }
 
 // AwaitEnd waits for the end of an instance, and kills it after a grace period.

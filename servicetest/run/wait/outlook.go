@@ -164,10 +164,19 @@ func (o outlook) hurryWork(s loop.State) loop.Action {
 	case o.due > 0:
 		stride := min(o.due, timing.Stride(o.profile, s.Silence.Skipped))
 		return loop.Skip(o.retry, stride).After(o.roundTrip)
+	case o.backsOff(s):
+		return loop.Hurry(clock.Shortcut, timing.Hurry).After(timing.HurryEvery)
 	case o.awaitsPartitions() && s.Silence.Real > timing.NextStep:
 		return hurryTimers(s, timing.Promptly, timing.HeartbeatWait)
 	}
 	return loop.Sleep()
+}
+
+// backsOff reports whether the program has been without its subscription for a while, and whether the broker's clock can
+// skip along. Short skips then let a message or its queue expire only if real time would.
+func (o outlook) backsOff(s loop.State) bool {
+	isAway := o.Serving && !o.Subscribed && !o.InHand && s.Silence.Real > timing.Reaction
+	return isAway && s.Clock.InStep && s.Clock.MovesBroker(clock.Shortcut)
 }
 
 // hurryTimers lets the timers skip in steps, up to some time in each silence.

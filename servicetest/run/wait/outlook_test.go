@@ -6,6 +6,7 @@ import (
 
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/ledger"
+	"github.com/mqlab/mqlab/servicetest/run/clock"
 	"github.com/mqlab/mqlab/servicetest/run/loop"
 	"github.com/mqlab/mqlab/servicetest/timing"
 )
@@ -55,5 +56,25 @@ func TestABusyStartGetsMorePatience(t *testing.T) {
 	o := outlook{profile: new(history.Profile), starting: true}
 	if got := o.patience(); got <= timing.BusyHold {
 		t.Errorf("time skips after %s of a worker's start", got)
+	}
+}
+
+func TestTimeSkipsThroughTheBackOffOfAReconnection(t *testing.T) {
+	t.Parallel()
+	o := outlook{profile: new(history.Profile), busy: true}
+	o.Serving = true
+	skip, shared := loop.Hurry(clock.Shortcut, timing.Hurry).After(timing.HurryEvery), clock.Facts{InStep: true, OwnBroker: true}
+	for name, c := range map[string]struct {
+		clock   clock.Facts
+		silence time.Duration
+		want    loop.Action
+	}{
+		"after a while":      {shared, 2 * timing.Reaction, skip},
+		"not at once":        {shared, timing.Promptly, loop.Sleep()},
+		"with a real broker": {clock.Facts{InStep: true}, 2 * timing.Reaction, loop.Sleep()},
+	} {
+		if got := o.next(loop.State{Clock: c.clock, Silence: loop.Silence{Real: c.silence}}); got != c.want {
+			t.Errorf("%s: the action is %+v", name, got)
+		}
 	}
 }

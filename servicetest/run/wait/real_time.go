@@ -25,7 +25,7 @@ func whyIdle(reason string, p *history.Profile) string {
 	case forWork:
 		return "a skip could fire a timeout of the handler, and would not end its wait for an alarm"
 	case ForReconnect:
-		return "a skip could let a message or its queue expire on the broker"
+		return "the broker keeps real time, so the program could miss its messages or its session"
 	case forCommit:
 		return "a commit timer is measured in real time, for up to half of --timeout"
 	case forDelayed:
