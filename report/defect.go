@@ -6,6 +6,7 @@ import (
 
 	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/observe/moment"
+	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/verdict"
 )
 
@@ -152,10 +153,17 @@ func (d Defect) isNoCureFor(other Defect) bool {
 	return d.Family == "acked-early" && (other.Family == "error-swallowed" || other.Family == "retries-exhausted")
 }
 
+// needsAnotherSubscription reports whether a broken connection and a cancelled consumer have both left the program without
+// its subscription. A client reports the two in different ways.
+func (d Defect) needsAnotherSubscription(other Defect) bool {
+	isCancelled := func(f Defect) bool { return f.Hazard == string(fault.Broker) }
+	return d.Family == "not-consuming" && other.Family == d.Family && isCancelled(d) != isCancelled(other)
+}
+
 // apartFrom reports whether two faults need different cures, or else whether a harmless crash lies between them, and they blame
 // different steps.
 func (d Defect) apartFrom(other Defect) bool {
-	if d.isNoCureFor(other) || other.isNoCureFor(d) {
+	if d.isNoCureFor(other) || other.isNoCureFor(d) || d.needsAnotherSubscription(other) {
 		return true
 	}
 	if d.Stretch == 0 || other.Stretch == 0 || d.Stretch == other.Stretch {
@@ -179,9 +187,18 @@ func (d Defect) harmsLike(earlier Defect) bool {
 	return d.InBatch && d.Cause == earlier.Cause && d.damagesLike(earlier)
 }
 
-// duplicatesLike reports whether two faults have repeated the work in the same places, whichever line each of them blames.
+// duplicatesLike reports whether two faults have repeated the same work, whichever line each of them blames. The later
+// of two crashes repeats what the earlier does, and perhaps more.
 func (d Defect) duplicatesLike(earlier Defect) bool {
-	return d.Outcome == evidence.Duplicated && earlier.Outcome == d.Outcome && d.damagesLike(earlier)
+	areDuplicates := d.Outcome == evidence.Duplicated && earlier.Outcome == d.Outcome
+	return areDuplicates && (d.damagesPartOf(earlier) || earlier.damagesPartOf(d))
+}
+
+func (d Defect) damagesPartOf(other Defect) bool {
+	isSpared := func(a Change) bool {
+		return !slices.ContainsFunc(other.Diff, func(b Change) bool { return a.Place == b.Place })
+	}
+	return d.Diff != nil && !slices.ContainsFunc(d.Diff, isSpared)
 }
 
 func (d Defect) damagesLike(other Defect) bool {

@@ -179,4 +179,20 @@ func TestEachCureIsOneFinding(t *testing.T) {
 	if n := count(evidence.Duplicated, []string{"add a key", "add a key"}, Story{Gaps: line, Diff: diff}, Story{Gaps: other, Diff: diff}); n != 1 {
 		t.Errorf("one mistake at two lines is %d findings", n)
 	}
+	later := Story{Gaps: other, Diff: []Change{{Place: "cache"}, {Place: "products"}}}
+	if n := count(evidence.Duplicated, []string{"add a key", "add a key"}, Story{Gaps: line, Diff: diff}, later); n != 1 {
+		t.Errorf("a later crash that repeats more work makes %d findings", n)
+	}
+}
+
+func TestAReconnectionDoesNotCureACancelledConsumer(t *testing.T) {
+	t.Parallel()
+	var d Document
+	for _, hazard := range []string{"connection", "errors", "broker"} {
+		f := &evidence.Finding{Outcome: evidence.Stuck, Hazard: hazard}
+		d.Runs = append(d.Runs, Run{Report: &assert.Report{Finding: f}, Story: &Story{Family: "not-consuming"}})
+	}
+	if n := len(d.Defects("")); n != 2 {
+		t.Errorf("there are %d findings", n)
+	}
 }

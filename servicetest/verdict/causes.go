@@ -352,7 +352,7 @@ var (
 		word:    "not-consuming",
 		outcome: evidence.Stuck,
 		reason:  "the program runs but has not subscribed again within %s",
-		advice:  "reconnect or exit when the connection to the broker breaks",
+		advice:  "when the connection to the broker breaks, exit, or let each consumer subscribe again on a new one",
 	}
 	neverReady = deaf.with("the restarted program has not subscribed within %s", "")
 	hangs      = &cause{
@@ -474,7 +474,7 @@ var (
 		word:    "left-over",
 		outcome: evidence.Duplicated,
 		reason:  "%s",
-		advice:  "make that change in the same transaction as the work",
+		advice:  "make that change only if the duplicate check has passed, and in the same transaction as the work",
 		remedy:  changeOnce,
 	}
 	invariantBroken = &cause{
