@@ -108,7 +108,8 @@ func checkCounts(t *testing.T, h *history.History, d *report.Document) {
 			defects++
 		}
 		for _, f := range append(defect.Others, defect) {
-			if f.Fails() && f.ExposedBy == "" && f.Hazard != "" {
+			isFault := slices.ContainsFunc(h.Trials, func(t history.Trial) bool { return t.Fault.Name == f.Fault }) // and no observation
+			if f.Fails() && f.ExposedBy == "" && f.Hazard != "" && isFault {
 				inDefects++
 			}
 		}
