@@ -49,6 +49,9 @@ func (t *Test) scope() []string {
 		steps += unit.Times
 	}
 	subject := fmt.Sprintf("scope: %s, with %s", t.messages(), count(steps, "step"))
+	if masks := len(h.State.Masks); masks > 0 {
+		subject += " and " + count(masks, "masked value")
+	}
 	if untouched := h.State.Untouched; len(untouched) > 0 {
 		subject += "; never changed: " + firstFew(untouched)
 	}
