@@ -34,6 +34,9 @@ func IsStream(file string) bool {
 // check refuses to replace anything but an empty file or a report of the same format. In `--json labs/*.yaml`, the
 // shell makes an input the value of the flag.
 func (t target) check() error {
+	if strings.HasPrefix(t.file, "--") {
+		return exit.Usagef("the %s report needs a file name before %s", t.format, t.file)
+	}
 	if !t.stored() {
 		return nil
 	}
