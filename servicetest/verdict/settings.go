@@ -29,8 +29,8 @@ func settings() []setting {
 		{"celery", []*cause{workerLost}, nil, celeryAck + ", and task_reject_on_worker_lost = True"},
 		{"celery", []*cause{errorSwallowed}, nil, "let the exception leave the task, and give the task autoretry_for; " +
 			"without it, Celery acknowledges a task that has raised an exception"},
-		{"celery", []*cause{overran}, remedy.hasJobs, "keep visibility_timeout in broker_transport_options above the slowest task, " +
-			"or let the database refuse the second copy with a unique key"},
+		{"celery", []*cause{overran}, remedy.hasJobs, "keep visibility_timeout above the slowest task: as a setting of its own, " +
+			"in broker_transport_options and in result_backend_transport_options; or let the database refuse the second copy with a unique key"},
 		{"sidekiq", []*cause{neverReturned}, remedy.struckOnce, "Sidekiq's basic fetch removes a job from Redis before it runs; " +
 			"use super_fetch of Sidekiq Pro, or a gem with a reliable fetch"},
 		{"bullmq", []*cause{overran}, nil, "keep the worker's lockDuration above the longest time for which a job blocks the event loop, " +
