@@ -14,9 +14,9 @@ type flagGroup struct{ title, names string }
 // firstFlags lists what a first test may need.
 func firstFlags() []flagGroup {
 	return []flagGroup{
-		{"The message", "message sample messages-from header request send queue topic group"},
-		{"The program's world", "env copy setup mock server broker"},
-		{"The test", "dry fail-fast budget strict ignore timeout verbose report"},
+		{"The message", "message sample messages-from request send"},
+		{"The program's world", "server setup mock"},
+		{"The test", "dry fail-fast ignore report"},
 	}
 }
 
