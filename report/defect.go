@@ -6,7 +6,6 @@ import (
 
 	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/observe/moment"
-	"github.com/mqlab/mqlab/scenario/fault"
 	"github.com/mqlab/mqlab/servicetest/verdict"
 )
 
@@ -153,17 +152,10 @@ func (d Defect) isNoCureFor(other Defect) bool {
 	return d.Family == "acked-early" && (other.Family == "error-swallowed" || other.Family == "retries-exhausted")
 }
 
-// needsAnotherSubscription reports whether a broken connection and a cancelled consumer have both left the program without
-// its subscription. A client reports the two in different ways.
-func (d Defect) needsAnotherSubscription(other Defect) bool {
-	isCancelled := func(f Defect) bool { return f.Hazard == string(fault.Broker) }
-	return d.Family == "not-consuming" && other.Family == d.Family && isCancelled(d) != isCancelled(other)
-}
-
 // apartFrom reports whether two faults need different cures, or else whether a harmless crash lies between them, and they blame
 // different steps.
 func (d Defect) apartFrom(other Defect) bool {
-	if d.isNoCureFor(other) || other.isNoCureFor(d) || d.needsAnotherSubscription(other) {
+	if d.isNoCureFor(other) || other.isNoCureFor(d) {
 		return true
 	}
 	if d.Stretch == 0 || other.Stretch == 0 || d.Stretch == other.Stretch {

@@ -184,15 +184,3 @@ func TestEachCureIsOneFinding(t *testing.T) {
 		t.Errorf("a later crash that repeats more work makes %d findings", n)
 	}
 }
-
-func TestAReconnectionDoesNotCureACancelledConsumer(t *testing.T) {
-	t.Parallel()
-	var d Document
-	for _, hazard := range []string{"connection", "errors", "broker"} {
-		f := &evidence.Finding{Outcome: evidence.Stuck, Hazard: hazard}
-		d.Runs = append(d.Runs, Run{Report: &assert.Report{Finding: f}, Story: &Story{Family: "not-consuming"}})
-	}
-	if n := len(d.Defects("")); n != 2 {
-		t.Errorf("there are %d findings", n)
-	}
-}

@@ -41,8 +41,8 @@ func (n *notes) refuse(place, advice string) {
 	}
 }
 
-// takeBack corrects the advice for a refused address on which the program now listens itself.
-func (n *notes) takeBack(address string) {
+// correctRefusal corrects the advice for a refused address on which the program now listens itself.
+func (n *notes) correctRefusal(address string) {
 	n.mu.Lock()
 	wasRefused := slices.Contains(n.refused, address)
 	n.mu.Unlock()

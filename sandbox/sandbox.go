@@ -160,7 +160,7 @@ func (s *Sandbox) openNetwork() (err error) {
 		s.Fence.Allow(address)
 	}
 	s.network, err = network.New(s.ctx, c)
-	s.Fence.Sandbox, s.Fence.Listening = inside{s.network, s}, s.notes.takeBack
+	s.Fence.Sandbox, s.Fence.Listening = inside{s.network, s}, s.notes.correctRefusal
 	return err
 }
 

@@ -46,7 +46,7 @@ type Test struct {
 	NoQuickStart  bool             `json:"no-quick-start,omitempty" jsonschema:"give the JVM no quick-start flags, and keep no compiled code between starts"`
 	Disposable    bool             `json:"disposable,omitempty" jsonschema:"the servers of reach, and a Kafka at a URL, exist only for the test"`
 	Setup         string           `json:"setup,omitempty" jsonschema:"a command that runs once, when the servers are up"`
-	Partitions    int              `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1 in a lab, while mqlab test saves its own 3"`
+	Partitions    int              `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1; mqlab test uses 3"`
 	Ordered       bool             `json:"ordered,omitempty" jsonschema:"the probe lists its rows in the order of handling, and the messages must keep their order"`
 	IgnoreEvents  []string         `json:"ignore-events,omitempty" jsonschema:"patterns for exchanges, queues, topics, files and servers whose data may go missing; * matches any text"`
 	StopSignal    string           `json:"stop-signal,omitempty" jsonschema:"the signal that stops the program in production; default SIGTERM, or the container's signal"`

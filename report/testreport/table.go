@@ -50,7 +50,7 @@ func (t *Test) scope() []string {
 	}
 	subject := fmt.Sprintf("scope: %s, with %s", t.messages(), count(steps, "step"))
 	if masks := len(h.State.Masks); masks > 0 {
-		subject += " and " + count(masks, "masked value")
+		subject += " and " + count(masks, "mask")
 	}
 	if untouched := h.State.Untouched; len(untouched) > 0 {
 		subject += "; never changed: " + firstFew(untouched)

@@ -28,6 +28,9 @@ func (q *inquiry) family() string {
 		if q.trial.StartedInOutage { // the start needs a fix of its own
 			return "failed-start"
 		}
+		if q.kind == fault.Cancel { // a client does not report that as a broken connection
+			return "cancelled"
+		}
 	case "not-shown":
 		if q.kind.WhenIdle && q.kind.Error != "" { // the write has met a connection that the outage has broken
 			return "error-swallowed"

@@ -31,19 +31,20 @@ func (j *Judge) refusedSteps(p *history.Profile) (gaps []history.Gap) {
 	return gaps
 }
 
-// uncommittedSteps returns a gap for each transaction on a message's path that has no commit. The program may intend a
-// rollback, and a function may only read, so neither is sure to be a loss.
+// uncommittedSteps returns a gap for each statement on a message's path whose transaction has no commit. The program may
+// intend a rollback, and a function may only read, so neither is sure to be a loss.
 func (j *Judge) uncommittedSteps(p *history.Profile) (gaps []history.Gap) {
-	mayHaveChanged := func(m moment.Moment) bool { return m.SQL && plan.ChangesWork(p, m) && !m.Unchanged }
-	endsIt := func(m moment.Moment) bool { return m.Failed || m.Commits() || !m.Reads && !m.InTransaction }
+	commits := func(m moment.Moment) bool { return m.Commits() || !m.Reads && !m.InTransaction }
 	for _, unit := range units.Of(p.One) {
-		first := slices.IndexFunc(unit.Moments, mayHaveChanged)
-		if first < 0 || slices.ContainsFunc(unit.Moments, endsIt) {
+		if slices.ContainsFunc(unit.Moments, commits) {
 			continue
 		}
-		if step, place := stepAndPlace(unit.Moments[first]); !j.test().Exempts(place) {
-			why := fmt.Sprintf("no commit follows %q, so whatever it writes is lost", step)
-			gaps = WithGaps(gaps, []history.Gap{{Place: place, Why: why}})
+		for _, m := range unit.Moments {
+			mayHaveChanged := m.SQL && plan.ChangesWork(p, m) && !m.Unchanged && !m.Failed
+			if step, place := stepAndPlace(m); mayHaveChanged && !j.test().Exempts(place) {
+				why := fmt.Sprintf("no commit follows %q, so whatever it writes is lost", step)
+				gaps = WithGaps(gaps, []history.Gap{{Place: place, Why: why}})
+			}
 		}
 	}
 	return gaps

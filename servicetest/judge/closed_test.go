@@ -71,6 +71,7 @@ func TestATransactionWithoutACommitIsAGap(t *testing.T) {
 	}{
 		"a rollback":           {moment.Line{insert, rollback}, []string{"audit"}},
 		"a function left open": {moment.Line{statement("SELECT note", nil)}, []string{"note"}},
+		"two statements":       {moment.Line{statement("SELECT price", nil), insert, rollback}, []string{"price", "audit"}},
 		"a commit":             {moment.Line{insert, commit}, nil},
 		"no transaction":       {moment.Line{statement("INSERT INTO audit", alone)}, nil},
 		"no changed row":       {moment.Line{statement("DELETE FROM holds", func(m *moment.Moment) { m.Unchanged = true })}, nil},

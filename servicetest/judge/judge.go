@@ -5,8 +5,8 @@
 // # Blind spots
 //
 //   - A later message can hide damage if it belongs to the fault, or if a Kafka consumer needs it to commit.
-//   - A step that the client library keeps back, or that SQLite never commits to an exclusive write-ahead log, shows only as
-//     a table that was never changed.
+//   - A step that the client library keeps back, that the program rolls back to a savepoint, or that SQLite never commits to
+//     an exclusive write-ahead log, shows only as a table that was never changed.
 //   - A job whose ack has no effect goes unnoticed if it never comes back, unless it waits in a stream or a list of Redis.
 //   - An exception that the program prints for each message rules out SAFE, as does a statement that is always refused. A
 //     plain error text does not, nor does one that stays in a buffer or that a timer prints too.

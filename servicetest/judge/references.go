@@ -102,8 +102,11 @@ func (e *experiment) orders(reference run.Recording) [][]string {
 		return [][]string{e.got.Changes().Numbers}
 	}
 	shown, observed := e.usual.Order(reference.Changes(), e.got.Changes()), observedOrder(e.got)
-	if impossible := e.overtakesLeadIn(shown) && !e.hasLateWork; impossible || shown == nil || slices.Equal(shown, observed) {
+	switch overtakes := e.overtakesLeadIn(shown); {
+	case shown == nil, slices.Equal(shown, observed), overtakes && !e.hasLateWork:
 		return [][]string{observed}
+	case overtakes: // the last resort; see unseenOrder
+		return [][]string{observed, shown}
 	}
 	return [][]string{shown, observed}
 }

@@ -18,8 +18,8 @@ type Data struct {
 	RealTime bool
 }
 
-// Temporary reports whether a server ends with the test, and so has the program's clock. That includes the program's own
-// ports.
+// Temporary reports whether a server ends with the test, and so has the program's clock. Without --reach, that includes
+// the program's own ports.
 func (d *Data) Temporary(server string) bool {
 	inside, _ := d.Guard.Sandbox.Holds(server)
 	return inside

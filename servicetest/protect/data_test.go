@@ -6,15 +6,14 @@ import (
 	"github.com/mqlab/mqlab/servicetest/protect/harm"
 )
 
-// reaching is a sandbox with a single server of --reach.
-type reaching string
+// sealed is a sandbox without --reach.
+type sealed struct{}
 
-func (r reaching) Holds(server string) (inside, copied bool) { return server != string(r), false }
+func (sealed) Holds(string) (inside, copied bool) { return true, false }
 
-func TestOnlyAReachedServerHasAClockOfItsOwn(t *testing.T) {
+func TestTheProgramsOwnPortHasItsClock(t *testing.T) {
 	t.Parallel()
-	d := Data{Guard: harm.New(harm.Config{Sandbox: reaching("db:5432")})}
-	if ownPort := "127.0.0.1:6004"; !d.Temporary(ownPort) || d.Temporary("db:5432") {
-		t.Error("the program's own port must be temporary, and the reached server must not")
+	if d := (Data{Guard: harm.New(harm.Config{Sandbox: sealed{}})}); !d.Temporary("127.0.0.1:6004") {
+		t.Error("the port counts as a server with a clock of its own")
 	}
 }

@@ -352,7 +352,7 @@ var (
 		word:    "not-consuming",
 		outcome: evidence.Stuck,
 		reason:  "the program runs but has not subscribed again within %s",
-		advice:  "when the connection to the broker breaks, exit, or let each consumer subscribe again on a new one",
+		advice:  "exit or let each consumer subscribe again when the connection to the broker breaks",
 	}
 	neverReady = deaf.with("the restarted program has not subscribed within %s", "")
 	hangs      = &cause{

@@ -48,7 +48,7 @@ var (
 	cancelled   = deaf.with("the broker has cancelled the consumer, and the program runs on without subscribing again",
 		"subscribe again or exit when the broker cancels the consumer")
 	closedByBroker = deaf.with("the broker has shut down and closed the connection, and the program runs on without subscribing again",
-		"when the broker closes the connection, which a client may not report as an error, exit, or let each consumer subscribe again")
+		"exit or let each consumer subscribe again when the broker closes the connection; a client may not report that as an error")
 	failedStart = deaf.with("the program was restarted while a server was away, and runs on without subscribing",
 		"retry or exit when a connection fails at the start")
 	dismissed = hangs.with("the program has finished no message since the broker refused a commit",

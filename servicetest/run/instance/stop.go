@@ -36,12 +36,15 @@ func (s *Supervisor) Terminate(ctx context.Context, i *ledger.Instance) {
 	s.Ledger.With(func(*ledger.Records) { i.Retiring = true })
 	i.Process.Signal(s.Ledger.StopSignal, true)
 	began := s.Clock.Now()
-	left := s.PlannedGrace()
-	mayOnlyWait := !s.Profile.Source.Jobs && (s.Profile.Source.Commits || !s.Profile.Process.Stubborn)
-	if mayOnlyWait && !s.Loop.Until(ctx, forShutdown, timing.Promptly, i.Ended) { // it has had the time to commit
-		left -= s.HastenEnd(ctx, i)
+	switch source := s.Profile.Source; {
+	case source.Jobs, s.Profile.Process.Stubborn && !source.Commits:
+	case s.Loop.Until(ctx, forShutdown, timing.Promptly, i.Ended): // otherwise it has had the time to commit
+	case source.Commits:
+		s.HastenEnd(ctx, i)
+	default: // a service may pause in its shutdown, as for a collector that is away
+		s.skipUntilEnd(ctx, i, clock.NextTimer, timing.Promptly, s.Profile.Process.Grace)
 	}
-	s.AwaitEnd(ctx, i, max(timing.Promptly, left-s.Clock.Since(began)))
+	s.AwaitEnd(ctx, i, s.PlannedGrace()-s.Clock.Since(began))
 }
 
 // PlannedGrace returns the grace period of a stop that is not a fault.
@@ -52,20 +55,19 @@ func (s *Supervisor) PlannedGrace() time.Duration {
 	return s.Profile.Process.Grace
 }
 
-// HastenEnd skips the time in which a signalled instance only waits: a worker for its last poll, the member of a
-// group for the heartbeat that ends a rebalance, and a service for the pauses of its shutdown.
-// It returns the part of the grace period that has passed that way. A group's broker keeps real time, so none has there.
-func (s *Supervisor) HastenEnd(ctx context.Context, i *ledger.Instance) (nudged time.Duration) {
-	purpose, step, most, source := clock.NextTimer, timing.Promptly, s.Profile.Process.Grace, s.Profile.Source
-	if source.Jobs {
-		purpose, step = clock.Shortcut, time.Second
-	} else if source.Commits {
-		most = timing.HeartbeatWait
+// HastenEnd skips the time in which a signalled instance only waits: a worker for its last poll, and the member of a
+// group for the heartbeat that ends a rebalance.
+func (s *Supervisor) HastenEnd(ctx context.Context, i *ledger.Instance) {
+	switch source := s.Profile.Source; {
+	case source.Jobs:
+		s.skipUntilEnd(ctx, i, clock.Shortcut, time.Second, s.Profile.Process.Grace)
+	case source.Commits:
+		s.skipUntilEnd(ctx, i, clock.NextTimer, timing.Promptly, timing.HeartbeatWait)
 	}
+}
+
+func (s *Supervisor) skipUntilEnd(ctx context.Context, i *ledger.Instance, purpose clock.Purpose, step, most time.Duration) {
 	s.Loop.Await(ctx, forShutdown, s.PlannedGrace(), func(now loop.State) loop.Action {
-		if !source.Commits {
-			nudged = now.Nudged
-		}
 		switch {
 		case i.Ended(), !now.Clock.Skips(purpose), now.Passed+now.Nudged > most:
 			return loop.Stop()
@@ -74,7 +76,6 @@ func (s *Supervisor) HastenEnd(ctx context.Context, i *ledger.Instance) (nudged 
 		}
 		return loop.Hurry(purpose, step).After(timing.LeastQuiet)
 	})
-	return nudged
 }
 
 // AwaitEnd waits for the end of an instance, and kills it after a grace period.

@@ -114,7 +114,7 @@ func (f *finish) update(ctx context.Context, now loop.State) error {
 		return err
 	}
 	f.announce()
-	return f.checkProgress(ctx, now)
+	return f.checkProgress(ctx, now.LastSkip)
 }
 
 func (f *finish) gather(st ledger.State, now loop.State, busy bool) outlook {

@@ -173,10 +173,11 @@ func (o outlook) hurryWork(s loop.State) loop.Action {
 }
 
 // backsOff reports whether the program has been without its subscription for a while, and whether the broker's clock can
-// skip along. Short skips then let a message or its queue expire only if real time would.
+// skip along. Short skips then let a message or its queue expire only if real time would. They do not count against the
+// program, because its wait may be one that no skip ends.
 func (o outlook) backsOff(s loop.State) bool {
 	isAway := o.Serving && !o.Subscribed && !o.InHand && s.Silence.Real > timing.Reaction
-	return isAway && s.Clock.InStep && s.Clock.MovesBroker(clock.Shortcut)
+	return isAway && s.Silence.Skipped < timing.DefaultPatience && s.Clock.InStep && s.Clock.MovesBroker(clock.Shortcut)
 }
 
 // hurryTimers lets the timers skip in steps, up to some time in each silence.

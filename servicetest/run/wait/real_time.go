@@ -25,7 +25,7 @@ func whyIdle(reason string, p *history.Profile) string {
 	case forWork:
 		return "a skip could fire a timeout of the handler, and would not end its wait for an alarm"
 	case ForReconnect:
-		return "the broker keeps real time, so the program could miss its messages or its session"
+		return "only real time shows that a program does not reconnect, and not every broker skips along"
 	case forCommit:
 		return "a commit timer is measured in real time, for up to half of --timeout"
 	case forDelayed:

@@ -9,7 +9,6 @@ import (
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/ledger"
-	"github.com/mqlab/mqlab/servicetest/run/loop"
 	"github.com/mqlab/mqlab/servicetest/timing"
 )
 
@@ -18,12 +17,12 @@ import (
 var ErrSlow = errors.New("the program is too slow for a chain")
 
 // checkProgress ends the wait with a stall if the program has run out of time, or if no wait can help it.
-func (f *finish) checkProgress(ctx context.Context, now loop.State) error {
+func (f *finish) checkProgress(ctx context.Context, lastSkip time.Time) error {
 	switch {
 	case f.baselineFails(ctx):
 	case !f.outlook.busy:
 		return nil
-	case f.overdue(now), f.overdueByExits():
+	case f.overdue(lastSkip), f.overdueByExits():
 		if f.givesUp {
 			return ErrSlow
 		}
@@ -34,18 +33,13 @@ func (f *finish) checkProgress(ctx context.Context, now loop.State) error {
 	return f.stallAfter(ctx, f.Clock.Since(f.began))
 }
 
-// overdue reports whether the program has run out of time. Skips to a retry count as progress, and those through a
-// back-off as time. A restart that is still computing gets more time once, because other work on the machine may have
-// taken its CPU.
-func (f *finish) overdue(now loop.State) bool {
+// overdue reports whether the program has run out of time. Skips to a retry count as progress. A restart that is still
+// computing gets more time once, because other work on the machine may have taken its CPU.
+func (f *finish) overdue(lastSkip time.Time) bool {
 	if f.outlook.due > 0 && f.retriesMayEnd() {
-		f.survey.followed = now.LastSkip
+		f.survey.followed = lastSkip
 	}
-	spent := min(f.Clock.Since(f.outlook.Advanced), f.Clock.Since(f.survey.followed))
-	if f.outlook.backsOff(now) && f.outlook.due == 0 {
-		spent = max(spent, min(now.Passed, now.Silence.Real+now.Silence.Skipped))
-	}
-	if spent <= f.limit {
+	if min(f.Clock.Since(f.outlook.Advanced), f.Clock.Since(f.survey.followed)) <= f.limit {
 		return false
 	}
 	latest := f.Supervisor.Latest()

@@ -15,7 +15,7 @@ type flagGroup struct{ title, names string }
 func firstFlags() []flagGroup {
 	return []flagGroup{
 		{"The message", "message sample messages-from request send"},
-		{"The program's world", "server setup mock"},
+		{"The program's world", "broker server setup mock"},
 		{"The test", "dry fail-fast ignore report"},
 	}
 }
