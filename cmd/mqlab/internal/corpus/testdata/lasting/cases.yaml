@@ -96,6 +96,6 @@ cases:
     truth: {verdict: NOT SAFE, hazard: crash, cause: overflowed, line: none}
     run: BUG=drops pool
   pool-right:
-    why: When the pool is full, the listener does the work itself.
+    why: When the pool is full, the listener does the work itself. A failed batch is retried for ever.
     truth: {verdict: SAFE}
     run: pool
