@@ -158,6 +158,23 @@ func AsksAboutRedis(command []byte) bool {
 	return len(words) > 0 && redisAboutItself().MatchString(words[0])
 }
 
+var (
+	redisSession      = lazy.Regexp(`(?i)^(INFO|HELLO|PING|AUTH|SELECT|QUIT|CLIENT (SETINFO|SETNAME|MAINT_NOTIFICATIONS))( |$)`)
+	redisSubscription = lazy.Regexp(`(?i)^P?(UN)?SUBSCRIBE$`)
+)
+
+// OnlyOpensRedis reports whether a command only sets its own connection up or checks it.
+func OnlyOpensRedis(command []byte) bool {
+	words, _, _ := redisWords(command) // a garbled command has no words
+	return redisSession().MatchString(strings.Join(words, " "))
+}
+
+// SubscribesInRedis reports whether a command begins or ends a subscription to channels.
+func SubscribesInRedis(command []byte) bool {
+	words, _, _ := redisWords(command) // as above
+	return len(words) > 0 && redisSubscription().MatchString(words[0])
+}
+
 // redisElement returns the size of an element of RESP2 or RESP3 without its children, and their number.
 func redisElement(data []byte) (size, children int, err error) {
 	if size = bytes.IndexByte(data, '\n') + 1; size == 0 {

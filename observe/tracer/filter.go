@@ -69,6 +69,9 @@ func filter(o Options) []unix.SockFilter {
 	if o.Received != nil || o.Answered != nil {
 		f = append(f, traceAll(reading...)...)
 	}
+	if o.Drawn != nil {
+		f = append(f, traceAll(unix.SYS_GETRANDOM)...)
+	}
 	if o.Clock == nil || o.Route != nil {
 		f = append(f, changeRules()...)
 	} else {

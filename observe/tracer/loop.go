@@ -315,6 +315,8 @@ func (l *loop) call(thread int) {
 	case l.revisits(c):
 		return
 	case l.confines(c):
+	case c.number() == unix.SYS_GETRANDOM:
+		l.noteDraw(c)
 	case c.number() == unix.SYS_MMAP:
 		l.noteMapping(c)
 	case c.number() == unix.SYS_MPROTECT:

@@ -53,6 +53,15 @@ func (l *loop) received(c *call, flags uint64) {
 	}
 }
 
+// noteDraw calls Options.Drawn after a call to getrandom.
+func (l *loop) noteDraw(c *call) {
+	l.after[c.thread] = func(r *unix.PtraceRegs) {
+		if size := int64(*result(r)); size > 0 {
+			l.options.Drawn(c.read(c.arg(0), uint64(size)))
+		}
+	}
+}
+
 // filled returns the bytes that a call has read.
 func (c *call) filled(size uint64) []byte {
 	var data []byte

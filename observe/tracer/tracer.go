@@ -71,6 +71,8 @@ type Options struct {
 	// Reading is called when the program reads a file. It must not block, may be nil, and requires
 	// Received or Answered.
 	Reading func(path string)
+	// Drawn is called with the bytes that the program has got from getrandom(2). It must not block, and may be nil.
+	Drawn func(random []byte)
 	// Locking is called before the program takes or releases the write lock of a SQLite database with a write-ahead log.
 	// The whole program waits for it, and it may be nil.
 	Locking func(database string, l Lock)

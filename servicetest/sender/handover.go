@@ -26,14 +26,15 @@ func (r *replay) handOver(ctx context.Context, run func(context.Context, Replaya
 	if err != nil {
 		return fmt.Errorf("open a port for it: %w", err)
 	}
-	c, began := r.command, r.command.Now()
+	c, began, own := r.command, r.command.Now(), new(identity)
 	c.Run = func(ctx context.Context, adjust func(*tracer.Options)) ([]string, error) {
-		var connected atomic.Bool
+		var connections atomic.Int64
 		return r.command.Run(ctx, func(t *tracer.Options) {
 			adjust(t)
+			own.attach(t)
 			relay := t.Relay
 			t.Relay = func(server string) string {
-				if server == r.evidence.first.target && !connected.Swap(true) {
+				if model := r.evidence.first; server == model.target && connections.Add(1) == int64(model.idleBefore+1) {
 					return ln.Addr().String()
 				}
 				return relay(server)
@@ -45,7 +46,7 @@ func (r *replay) handOver(ctx context.Context, run func(context.Context, Replaya
 	unconnected := errErratic
 	serving.Go(func() {
 		if conn, err := ln.Accept(); err == nil {
-			unconnected, departed = nil, r.serve(newPeer(ctx, conn), began)
+			unconnected, departed = nil, r.serve(newPeer(ctx, conn), own, began)
 		}
 	})
 	err = run(ctx, c)
@@ -55,9 +56,9 @@ func (r *replay) handOver(ctx context.Context, run func(context.Context, Replaya
 }
 
 // serve returns when the command has closed its connection.
-func (r *replay) serve(command peer, began time.Time) error {
+func (r *replay) serve(command peer, id *identity, began time.Time) error {
 	defer command.close()
-	own, err := r.catchUp(command, began)
+	own, err := r.catchUp(command, id, began)
 	if err != nil {
 		return err
 	}
@@ -73,13 +74,13 @@ func (r *replay) serve(command peer, began time.Time) error {
 }
 
 // catchUp takes the requests that the replay has made, and returns the command's own values in them.
-func (r *replay) catchUp(command peer, began time.Time) (values, error) {
+func (r *replay) catchUp(command peer, id *identity, began time.Time) (values, error) {
 	var own conversation
 	model := r.evidence.first
 	for i, answer := range r.answers {
 		request, err := command.read()
 		own.requests = append(own.requests, request)
-		own.values = valuesIn(own.requests, period{began, r.command.Now()}).without(model.given)
+		own.values = valuesIn(own.requests, id, period{began, r.command.Now()}).without(model.given)
 		if err != nil || !slices.Equal(own.requestPatterns(), model.requestPatterns()[:i+1]) {
 			return nil, errErratic
 		}

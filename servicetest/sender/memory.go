@@ -15,7 +15,7 @@ import (
 // numbers, and the command often starts a whole runtime only to make a few requests to Redis.
 //
 // A run of the command is recorded as a take. Once two takes agree, mqlab makes their requests itself, with the present
-// time and new UUIDs. Whatever the takes do not cover is left to the command, even in the middle of a replay.
+// time and new IDs. Whatever the takes do not cover is left to the command, even in the middle of a replay.
 //
 // # Blind spots
 //
@@ -52,6 +52,7 @@ type evidence struct {
 	first   *take
 	files   files      // that the latest take has read
 	answers [][]string // of each take, as patterns
+	kept    []string   // the name-based UUIDs that have been the same in all takes; no other has occurred twice
 	steady  bool       // two takes have had the same answers
 	varied  calendar   // the parts in which the time of a take has differed from that of the first
 }
@@ -68,6 +69,16 @@ func (e evidence) covers(c Replayable) bool {
 // expects reports whether a take has begun with these answers.
 func (e evidence) expects(answers []string) bool {
 	return slices.ContainsFunc(e.answers, func(known []string) bool { return slices.Equal(known[:len(answers)], answers) })
+}
+
+// noteKept reports whether a later take shares the same name-based UUIDs with the first one as the takes before it.
+func (e *evidence) noteKept(t *take) bool {
+	isNew := func(id string) bool { return !slices.Contains(e.first.values.ids(derivedUUID), id) }
+	shared := slices.DeleteFunc(t.values.ids(derivedUUID), isNew)
+	if isSecond := len(e.answers) == 1 && !e.steady; isSecond {
+		e.kept = shared
+	}
+	return slices.Equal(e.kept, shared)
 }
 
 // Send has the effects of the command, with or without running it.
@@ -130,7 +141,7 @@ func (m *Replays) add(line string, t *take) bool {
 	if m.lines == nil {
 		m.lines, m.uuids = map[string]evidence{}, map[string]bool{}
 	}
-	for _, id := range t.values.uuids() {
+	for _, id := range t.values.ids(randomUUID) {
 		if m.uuids[id] { // so it is not random
 			return false
 		}
@@ -141,6 +152,9 @@ func (m *Replays) add(line string, t *take) bool {
 		e.first = t
 	}
 	if t.server != e.first.server || !slices.Equal(t.requestPatterns(), e.first.requestPatterns()) {
+		return false
+	}
+	if t != e.first && !e.noteKept(t) {
 		return false
 	}
 	if answers := t.answerPatterns(); e.expects(answers) {

@@ -35,7 +35,7 @@ var (
 func readingsIn(request string, during period) (found values) {
 	add := func(text string, candidates ...*reading) {
 		if i := slices.IndexFunc(candidates, during.holds); i >= 0 {
-			found = append(found, value{text, candidates[i]})
+			found = append(found, value{text: text, reading: candidates[i]})
 		}
 	}
 	for _, text := range decimalTime().FindAllString(request, -1) {

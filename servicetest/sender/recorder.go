@@ -15,16 +15,36 @@ import (
 // recorder watches one run of a command.
 type recorder struct {
 	Replayable
-	starts int
-	words  string // the command's arguments and variables
+	identity identity
+	starts   int
+	words    string // the command's arguments and variables
 
 	mu                 sync.Mutex
 	began, lastRequest time.Time
 	server, target     string
-	connection         string
-	sent, received     []byte
+	connections        []*connection // in the order of their first use
 	files              files
-	didMore            bool // than talk to one server over one connection
+	didMore            bool // than talk to one server
+}
+
+// connection holds the bytes that have passed through one.
+type connection struct {
+	name           string
+	sent, received []byte
+}
+
+// isIdle reports whether the command has neither changed nor read any data through a connection. A client may open one to
+// check the server, or to subscribe to a result that it never reads.
+func (c *connection) isIdle() bool {
+	requests, opening := split(c.sent), 0
+	for _, request := range requests {
+		if operation.OnlyOpensRedis([]byte(request)) {
+			opening++
+		} else if !operation.SubscribesInRedis([]byte(request)) {
+			return false
+		}
+	}
+	return requests != nil && len(split(c.received)) == opening
 }
 
 func newRecorder(c Replayable) *recorder {
@@ -43,16 +63,16 @@ func (r *recorder) attach(t *tracer.Options) {
 	t.Route, t.RouteSocket = r.routing(t.Route), r.routing(t.RouteSocket)
 	t.Change = func(c tracer.Change) {
 		r.with(func() {
-			r.expect(&r.connection, c.Connection)
-			r.target = c.Target
-			r.sent, r.lastRequest = append(r.sent, c.Data...), r.Now()
+			conn := r.connection(c.Connection)
+			r.expect(&r.target, c.Target)
+			conn.sent, r.lastRequest = append(conn.sent, c.Data...), r.Now()
 			r.didMore = r.didMore || c.Verb != "send" || c.Datagram
 		})
 	}
 	t.Answered = func(c tracer.Change) {
 		r.with(func() {
-			r.expect(&r.connection, c.Connection)
-			r.received = append(r.received, c.Data...)
+			conn := r.connection(c.Connection)
+			conn.received = append(conn.received, c.Data...)
 		})
 	}
 	t.Reading = func(path string) {
@@ -60,6 +80,16 @@ func (r *recorder) attach(t *tracer.Options) {
 			r.with(func() { r.files.add(r.Files, r.Files.Original(path)) })
 		}
 	}
+	r.identity.attach(t)
+}
+
+// connection needs the lock.
+func (r *recorder) connection(name string) *connection {
+	i := slices.IndexFunc(r.connections, func(c *connection) bool { return c.name == name })
+	if i < 0 {
+		i, r.connections = len(r.connections), append(r.connections, &connection{name: name})
+	}
+	return r.connections[i]
 }
 
 // routing notes each connection, because one to a broker or a mock causes no change.
@@ -91,13 +121,17 @@ func (r *recorder) expect(only *string, value string) {
 // take returns the run, if it was a single conversation with Redis. The command must have ended.
 func (r *recorder) take() (_ *take, replayable bool) {
 	t := &take{server: r.server, target: r.target, began: r.began, lasted: r.Now().Sub(r.began), files: r.files}
-	t.requests, t.answers = split(r.sent), split(r.received)
+	working := slices.DeleteFunc(slices.Clone(r.connections), (*connection).isIdle)
+	if len(working) != 1 {
+		return nil, false
+	}
+	t.requests, t.answers, t.idleBefore = split(working[0].sent), split(working[0].received), slices.Index(r.connections, working[0])
 	if allAnswered := len(t.requests) > 0 && len(t.answers) == len(t.requests); r.didMore || !allAnswered {
 		return nil, false
 	}
-	t.values = valuesIn(t.requests, period{r.began, r.lastRequest})
-	t.given = slices.DeleteFunc(t.values.uuids(), func(id string) bool { return !strings.Contains(r.words, id) })
-	t.given = append(t.given, r.files.containing(r.Files, t.values.uuids())...)
+	t.values = valuesIn(t.requests, &r.identity, period{r.began, r.lastRequest})
+	t.given = slices.DeleteFunc(t.values.ids(randomUUID), func(id string) bool { return !strings.Contains(r.words, id) })
+	t.given = append(t.given, r.files.containing(r.Files, t.values.ids(randomUUID))...)
 	t.values = t.values.without(t.given)
 	return t, true
 }

@@ -145,16 +145,38 @@ redis("SET", job, struct.pack(">d", int(now * 1000)))`
 	}
 }
 
+func TestAReplayRenewsWhatTheKernelHasGivenToTheCommand(t *testing.T) {
+	const code = `pid, name = os.getpid(), lambda text: uuid.uuid3(uuid.NAMESPACE_OID, text)
+redis("RPUSH", "jobs", os.urandom(12).hex(), "gen%d@host" % pid, name(str(pid)), name("order-1"))
+other = socket.create_connection(("127.0.0.1", 6379)); other.send(b"*2\r\n$9\r\nSUBSCRIBE\r\n$6\r\nresult\r\n")`
+	w := openWorld(t)
+	w.send(code)
+	sent := w.shell("redis-cli LRANGE jobs 0 -1 | tr '\\n' ' '")
+	w.untilReplayed(code)
+	replayed := w.shell("redis-cli LRANGE jobs 0 -1 | tr '\\n' ' '")
+	for i, text := range sent {
+		if isOfMessage := i == 3; len(replayed[i]) != len(text) || (replayed[i] == text) != isOfMessage {
+			t.Errorf("the command has sent %s, and the replay %s", text, replayed[i])
+		}
+	}
+	if !w.send(code) || len(w.shell("redis-cli LRANGE jobs 0 -1 | tr '\\n' ' '")) != 2*len(sent) {
+		t.Error("the command has not finished a replay after a new answer")
+	}
+}
+
 func TestACommandThatDoesMoreAlwaysRuns(t *testing.T) {
 	w := openWorld(t)
 	for name, code := range map[string]string{
 		"an expiry":           `redis("SET", "job", time.time() + 3600)`,
 		"a signature":         `now = str(time.time()); redis("SET", now, hashlib.md5(now.encode()).hexdigest())`,
+		"a digest of an ID":   `job = os.urandom(12); redis("SET", job.hex(), hashlib.md5(job).hexdigest())`,
+		"a UUID of the time":  `redis("SET", "job", uuid.uuid3(uuid.NAMESPACE_OID, str(time.time())))`,
 		"a UUID that repeats": `redis("SET", "job", uuid.UUID(int=7, version=4))`,
 		"a UUID from a list":  `redis("SET", "job", open("customers").read().split()[int(time.time()) // 61 % 50])`,
 		"a file":              `redis("SET", "job", 1); open("sent", "a").write("job")`,
 		"a call to a mock":    `redis("SET", "job", 1); s = socket.create_connection(("pay.invalid", 80)); s.send(b"GET / HTTP/1.0\r\n\r\n"); s.recv(9)`,
-		"a second connection": `redis("SET", "job", 1); s = socket.create_connection(("127.0.0.1", 6379)); s.send(b"*1\r\n$4\r\nPING\r\n"); s.recv(9)`,
+		"a second connection": `redis("SET", "job", 1); s = socket.create_connection(("127.0.0.1", 6379)); s.send(b"*2\r\n$3\r\nDEL\r\n$1\r\nx\r\n"); s.recv(9)`,
+		"a subscription":      `redis("SET", "job", 1); s = socket.create_connection(("127.0.0.1", 6379)); s.send(b"*2\r\n$9\r\nSUBSCRIBE\r\n$1\r\nx\r\n"); s.recv(99)`,
 		"ever new answers":    `redis("XADD", "jobs", "*", "job", 1)`,
 	} {
 		w.memory = Replays{}

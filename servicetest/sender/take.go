@@ -9,12 +9,13 @@ import (
 // take is a run of a command that has only talked to Redis. It never changes.
 type take struct {
 	conversation
-	server string // as the command names it
-	target string // as the tracer does
-	began  time.Time
-	lasted time.Duration
-	files  files
-	given  []string // the UUIDs that the command has found in its words or its files, and so has not generated
+	server     string // as the command names it
+	target     string // as the tracer does
+	idleBefore int    // counts the connections that precede that of the conversation
+	began      time.Time
+	lasted     time.Duration
+	files      files
+	given      []string // the UUIDs that the command has found in its words or its files, and so has not generated
 }
 
 // conversation holds the requests on a connection, and an answer for each.

@@ -3,7 +3,6 @@ package sender
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,37 +12,32 @@ import (
 	"github.com/mqlab/mqlab/internal/lazy"
 )
 
-// value is a part of a request that is new in each run: a random UUID, or a reading of the clock. Nothing else can be
+// value is a part of a request that is new in each run: an ID, or a reading of the clock. Nothing else can be
 // made anew, because any other random text may be a signature, and any other time may be rounded or random.
 type value struct {
 	text    string
-	reading *reading // nil for a UUID
+	kind    idKind   // 0 for a time
+	reading *reading // nil for an ID
 }
 
 // values holds a value each time that it occurs. The requests of equal patterns have theirs in the same order.
 type values []value
 
-var (
-	randomUUID = lazy.Regexp(`[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}`)
-	// bulkLength is left out of a pattern, because a fraction of a second may lack its last zeros.
-	bulkLength = lazy.Regexp(`\$\d+\r\n`)
-)
+// bulkLength is left out of a pattern, because a fraction of a second may lack its last zeros.
+var bulkLength = lazy.Regexp(`\$\d+\r\n`)
 
-// valuesIn returns the values in the requests that a command has made during a period.
-func valuesIn(requests []string, during period) (all values) {
+// valuesIn returns the values in the requests that a run of a command has made during a period.
+func valuesIn(requests []string, of *identity, during period) (all values) {
 	for _, request := range requests {
-		for _, id := range randomUUID().FindAllString(request, -1) {
-			all = append(all, value{text: id})
-		}
-		all = append(all, readingsIn(request, during)...)
+		all = slices.Concat(all, of.idsIn(request), readingsIn(request, during))
 	}
 	return all
 }
 
-// uuids returns each UUID once.
-func (vs values) uuids() (ids []string) {
+// ids returns each ID of some kinds once.
+func (vs values) ids(kinds ...idKind) (ids []string) {
 	for _, v := range vs {
-		if v.reading == nil && !slices.Contains(ids, v.text) {
+		if slices.Contains(kinds, v.kind) && !slices.Contains(ids, v.text) {
 			ids = append(ids, v.text)
 		}
 	}
@@ -54,12 +48,12 @@ func (vs values) without(texts []string) values {
 	return slices.DeleteFunc(slices.Clone(vs), func(v value) bool { return slices.Contains(texts, v.text) })
 }
 
-// pattern replaces each UUID in a message by its number, and each time by its form.
+// pattern replaces each ID in a message by its number, and each time by its form.
 func (vs values) pattern(message string) string {
-	names, ids := map[string]string{}, vs.uuids()
+	names, ids := map[string]string{}, vs.ids(randomUUID, randomBytes, processID, derivedUUID)
 	for _, v := range vs {
 		if v.reading == nil {
-			names[v.text] = fmt.Sprintf("\x00{UUID %d}", slices.Index(ids, v.text))
+			names[v.text] = fmt.Sprintf("\x00{ID %d}", slices.Index(ids, v.text))
 		} else {
 			names[v.text] = "\x00{" + v.reading.form + "}"
 		}
@@ -67,12 +61,17 @@ func (vs values) pattern(message string) string {
 	return bulkLength().ReplaceAllLiteralString(replacer(names).Replace(message), "$")
 }
 
-// renewed returns the values that a run would have now. The runs of a command are apart by the time that each has
-// lasted, so a program may rely on their times being different. renewed therefore lets the clock tick first.
-func (vs values) renewed(ctx context.Context, now func() time.Time, lasted time.Duration) values {
+// renewed returns the values that a run would have now, except for some IDs that are kept. The runs of a command are apart
+// by the time that each has lasted, so a program may rely on their times being different. renewed therefore lets the clock
+// tick first.
+func (vs values) renewed(ctx context.Context, now func() time.Time, lasted time.Duration, kept []string) values {
 	texts := map[string]string{}
-	for _, id := range vs.uuids() {
-		texts[id] = newUUID()
+	for _, v := range vs {
+		if slices.Contains(kept, v.text) {
+			texts[v.text] = v.text
+		} else if v.reading == nil {
+			texts[v.text] = v.another()
+		}
 	}
 	times := slices.DeleteFunc(slices.Clone(vs), func(v value) bool { return v.reading == nil })
 	slices.SortFunc(times, func(a, b value) int { return a.reading.at.Compare(b.reading.at) })
@@ -91,13 +90,6 @@ func (vs values) renewed(ctx context.Context, now func() time.Time, lasted time.
 		fresh[i].text = texts[fresh[i].text]
 	}
 	return fresh
-}
-
-func newUUID() string {
-	var b [16]byte
-	_, _ = rand.Read(b[:]) // never fails
-	b[6], b[8] = b[6]&0x0f|0x40, b[8]&0x3f|0x80
-	return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:])
 }
 
 // translation replaces each value by the one in its place among others. It keeps the length of a message.
