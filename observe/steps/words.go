@@ -26,6 +26,9 @@ const (
 	Broker
 )
 
+// OnlyPassesOn reports whether the program can keep no data of its own there.
+func (s Store) OnlyPassesOn() bool { return s == Call || s == Mail || s == Broker }
+
 // StoreOf returns where a moment goes.
 func StoreOf(m moment.Moment) Store {
 	_, table := units.Table(m)

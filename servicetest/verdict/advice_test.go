@@ -27,6 +27,9 @@ func TestReasonsAndAdviceFollowTheEvidence(t *testing.T) {
 		{"event-lost", "insert the row into events in the same transaction", withOutbox(0)},
 		{"event-lost", "a row of events only after the broker has confirmed", withOutbox(3)},
 		{"redone", "the offsets of other partitions only", func(h *history.History) { h.Messages[1].LeftBehind = true }},
+		{"request-without-event", "wait for the broker's confirm before you answer", func(h *history.History) {
+			h.Profile.One = moment.Line{{Verb: moment.Send, Target: "gateway", Text: "POST /charges", Own: true}, {Verb: moment.Publish}}
+		}},
 		{"hangs", "has reconnected", func(h *history.History) { h.Trials[1].Kind, h.Trials[1].Stall.EmptyHanded = fault.Cut.ID, true }},
 	} {
 		h, err := migrate.LoadHistory(histories + c.history + ".json")

@@ -391,6 +391,8 @@ var (
 	}
 	circlesAsDuplicate = circles.with("its work had been stored before the fault, but it came again and again for %s, and was never acknowledged",
 		"acknowledge a message also when you find that its work is already done")
+	circlesHalfDone = circles.with("a part of its work had been stored before the fault, but it came again and again for %s, and never got the rest",
+		circlesAsDuplicate.advice).fitted(finishAndAck)
 	nackCircles = circles.with("a bad message was nacked %s times, until the queue's delivery limit; RabbitMQ 4.3 and later count no nack, and deliver it for ever",
 		"give a message back with basic.reject, which counts in every version, or reject it without requeue")
 	poisonEnds    = crashLoop.with("a truncated message ends the program at every start: %s", setAside)

@@ -15,9 +15,10 @@ import (
 type remedyKind int
 
 const (
-	asItIs     remedyKind = iota // the usual advice fits every program
-	closeGap                     // between two steps of the work
-	changeOnce                   // for a total or another change beside the work
+	asItIs       remedyKind = iota // the usual advice fits every program
+	closeGap                       // between two steps of the work
+	finishAndAck                   // close such a gap, and then take the message for a duplicate
+	changeOnce                     // for a total or another change beside the work
 	checkDuplicates
 	lockOut // another instance
 	replaceAtOnce
@@ -55,6 +56,11 @@ func (r remedy) fit(a advice) string {
 	switch a.remedy {
 	case closeGap:
 		return r.againstGap()
+	case finishAndAck:
+		if gap := r.againstGap(); gap != "" {
+			return gap + "; then " + a.usual
+		}
+		return "" // the ack alone would lose the rest of the work
 	case changeOnce:
 		if r.trial.SideBySide() {
 			return r.againstRace()
@@ -75,7 +81,7 @@ func (r remedy) fit(a advice) string {
 	case extendLease:
 		return r.againstOverrun(a.usual)
 	case useOutbox:
-		if !slices.ContainsFunc(r.work(), func(s steps.Action) bool { return s.Store() != steps.Broker }) {
+		if !r.storesAnything() {
 			return "wait for the broker's confirm before you answer, and answer with an error if it does not come"
 		}
 	case publishAgain:
@@ -84,6 +90,11 @@ func (r remedy) fit(a advice) string {
 		}
 	}
 	return a.usual
+}
+
+// storesAnything reports whether the handler writes to a place that could hold an outbox.
+func (r remedy) storesAnything() bool {
+	return slices.ContainsFunc(r.work(), func(s steps.Action) bool { return !s.Store().OnlyPassesOn() })
 }
 
 // againstEarlyAck is for a handler that publishes after its ack. It returns "" for any other.
@@ -156,7 +167,7 @@ func (r remedy) againstGap() string {
 // joining says how the missing steps can be tied to the first step, by which the program knows a message.
 func (r remedy) joining(first steps.Action, missing []steps.Action) string {
 	next := missing[max(0, elsewhere(first, missing))]
-	if !slices.Contains([]steps.Store{steps.Call, steps.Mail, steps.Broker}, next.Store()) {
+	if !next.Store().OnlyPassesOn() {
 		reorder, atomic := "move the step "+r.Name(first)+" to the end, and make the steps before it safe to repeat", together(first, missing)
 		if atomic != "" && first.Store() == steps.MongoDB { // the server may have no transactions
 			return reorder + "; or " + atomic

@@ -196,3 +196,22 @@ func TestASlowCallIsBlamedOnItsLease(t *testing.T) {
 		t.Errorf("the cause is %s, and the advice %q", f.Cause, f.Advice)
 	}
 }
+
+func TestATimerMayCommitARedeliveryBeforeItsWork(t *testing.T) {
+	h := loadHistory(t, "acked-early-after-a-handover")
+	want := Findings(h)[1].Cause
+	h.Profile.One = moment.Line{{Verb: moment.Delivery}, inSQL("INSERT INTO paid"), {Verb: moment.Ack}}
+	h.Profile.Rhythm.Period = 200 * time.Millisecond
+	if got := Findings(h)[1].Cause; got != want {
+		t.Errorf("the cause is %s, want %s", got, want)
+	}
+}
+
+func TestAHalfDoneMessageNeedsMoreThanAnAck(t *testing.T) {
+	deleted, evicted := inSQL("DELETE FROM products"), inRedis("DEL")
+	h := followed(t, "circles", moment.Line{deleted, evicted}, moment.Line{deleted}, nil)
+	f := Findings(h)[1]
+	if !strings.Contains(f.Advice, `move the step "DELETE products" to the end`) || !strings.Contains(f.Advice, "then acknowledge") {
+		t.Errorf("the advice is %q", f.Advice)
+	}
+}

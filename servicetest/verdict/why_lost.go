@@ -143,7 +143,8 @@ func (v *view) stoppedAfterEarlyAck(t *history.Trial, m *history.Message) bool {
 	}
 	// The history does not say why an instance has ended, so the kind of fault stands in for that.
 	stopsReceiver := t.FaultKind() == fault.Scale || t.Again != ""
-	return stopsReceiver && !m.Work.Survived && v.acksFirst()
+	mayAckFirst := v.acksFirst() || v.Profile.Rhythm.Period > 0 // a timer may fire at any step
+	return stopsReceiver && !m.Work.Survived && mayAckFirst
 }
 
 // whyUndone is whyAcked for an instance that had the time to do the work.

@@ -21,8 +21,8 @@ func (v *view) whyStalled() (_ *diagnosis, unfinished []string) {
 	if bad := v.truncated(); bad != nil && bad.Deliveries > 0 {
 		return whyPoisoned(s, bad), append([]string{bad.Number}, s.Owed...)
 	}
-	if v.circlesAsDuplicate() {
-		return circlesAsDuplicate.detailed(waitedFor(s)), s.Circling
+	if c := v.whyRefusedAgain(); c != nil {
+		return c.detailed(waitedFor(s)), s.Circling
 	}
 	if refusesJobs := s.Failure != ""; v.Profile.Source.Jobs && !refusesJobs {
 		return v.whyWorkerStalled(s), s.Owed
@@ -34,15 +34,24 @@ func (v *view) whyStalled() (_ *diagnosis, unfinished []string) {
 	return d, s.Owed
 }
 
-// circlesAsDuplicate reports whether a running program keeps getting a message whose steps had all been made before the fault.
-func (v *view) circlesAsDuplicate() bool {
+// whyRefusedAgain is for a running program that keeps getting a message for which it had stored something before the fault.
+// It returns nil for any other stall.
+func (v *view) whyRefusedAgain() *cause {
 	s := v.trial.Stall
 	if s.CrashLoop != "" || s.Unsubscribed || s.Complaint != "" || len(s.Circling) == 0 {
-		return false
+		return nil
 	}
 	got := v.run().Compare(s.Circling[0])
 	beforeFault := steps.Comparison{Path: got.Path, Own: got.Finished()}
-	return storedBeforeFault(got) && beforeFault.Missing() == nil
+	switch {
+	case !storedBeforeFault(got):
+		return nil
+	case beforeFault.Missing() == nil:
+		return circlesAsDuplicate
+	case got.Missing() != nil:
+		return circlesHalfDone
+	}
+	return nil
 }
 
 // truncated returns the message that the fault of a trial has truncated, or nil.
