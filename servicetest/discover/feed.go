@@ -69,23 +69,56 @@ func (f feeding) survey(ctx context.Context) (s Survey, err error) {
 		}
 		err = errors.Join(err, saved.Close())
 	}()
-	if s, err = f.all(ctx); err != nil || s.Blind != "" || !pathsDiffer(s.Traces) {
+	if s, err = f.all(ctx); err != nil || s.Blind != "" {
 		return s, err
 	}
-	// A timer may have written while a sample was handled. It is unlikely to meet the same sample again.
-	if err := f.box.Restore(ctx, saved); err != nil {
-		return s, err
+	repeat := func(f feeding) (Survey, error) {
+		if err := f.box.Restore(ctx, saved); err != nil {
+			return Survey{}, err
+		}
+		return f.all(ctx)
 	}
-	f.pause = shiftedStart
-	again, err := f.all(ctx)
-	if err != nil || again.Blind != "" {
-		return again, err
+	if pathsDiffer(s.Traces) { // a timer may have written while a sample was handled, and is unlikely to meet the same one again
+		f.pause = shiftedStart
+		again, err := repeat(f)
+		if err != nil || again.Blind != "" {
+			return again, err
+		}
+		for i := range s.Traces {
+			t := &s.Traces[i]
+			t.Work = slices.DeleteFunc(t.Work, func(step string) bool { return !slices.Contains(again.Traces[i].Work, step) })
+		}
 	}
-	for i := range s.Traces {
-		t := &s.Traces[i]
-		t.Work = slices.DeleteFunc(t.Work, func(step string) bool { return !slices.Contains(again.Traces[i].Work, step) })
+	for _, f.only = range s.rivals() {
+		alone, err := repeat(f)
+		if err != nil {
+			return s, err
+		}
+		s.noteIdle(f.only, alone)
 	}
 	return s, nil
+}
+
+// rivals returns the groups that read the topic of a sample beside another group.
+func (s Survey) rivals() []wire.Subscription {
+	return slices.DeleteFunc(slices.Clone(s.Subscriptions), func(sub wire.Subscription) bool {
+		isShared := slices.ContainsFunc(s.Subscriptions, func(o wire.Subscription) bool { return o.To == sub.To && o.By != sub.By })
+		return !isShared || !slices.ContainsFunc(s.Traces, func(t Trace) bool { return slices.Contains(t.From, sub.To) })
+	})
+}
+
+// noteIdle takes a survey in which a single group has read its topic.
+func (s Survey) noteIdle(group wire.Subscription, alone Survey) {
+	for i, t := range alone.Traces {
+		if alone.Blind == "" && len(t.Work) == 0 && slices.Contains(t.From, group.To) {
+			s.Traces[i].IdleGroups = append(s.Traces[i].IdleGroups, group.By)
+		}
+	}
+}
+
+// IsIdle reports whether no sample of a kind has work in a group.
+func (s Survey) IsIdle(k Kind, group string) bool {
+	return !slices.ContainsFunc(k.Samples, func(i int) bool { return !slices.Contains(s.Traces[i].IdleGroups, group) })
 }
 
 // HandleEarlier lets the program handle the messages on which its samples depend. The sandbox then has their work, and an

@@ -18,10 +18,10 @@ type Kind struct {
 // Kinds sorts the samples that have reached the program, in the order of the first of each kind. workless lists those that
 // have changed nothing, although others from their queue or topic have, and that repeat no earlier body.
 func (s Survey) Kinds() (kinds []Kind, workless []int) {
-	at := map[string]int{}
+	at, variants := map[int]int{}, s.variants()
 	for i, t := range s.Traces {
 		worksToo := func(o Trace) bool { return len(o.Work) > 0 && slices.Equal(o.From, t.From) }
-		switch k, known := at[t.path()]; {
+		switch k, known := at[variants[i]]; {
 		case t.From == nil:
 		case len(t.Work) == 0 && slices.ContainsFunc(s.Traces, worksToo):
 			isRepeated := func(o message.Sample) bool { return bytes.Equal(o.RawBody(), s.Samples[i].RawBody()) }
@@ -31,7 +31,7 @@ func (s Survey) Kinds() (kinds []Kind, workless []int) {
 		case known:
 			kinds[k].Samples = append(kinds[k].Samples, i)
 		default:
-			at[t.path()], kinds = len(kinds), append(kinds, Kind{Trace: t, Samples: []int{i}})
+			at[variants[i]], kinds = len(kinds), append(kinds, Kind{Trace: t, Samples: []int{i}})
 		}
 	}
 	words := make([]map[string]bool, len(s.Samples))

@@ -63,6 +63,30 @@ func TestKinds(t *testing.T) {
 	}
 }
 
+func TestHandlersWithTheSameStatementsDifferInFieldsAndEffects(t *testing.T) {
+	t.Parallel()
+	account := func(balance, locked string) []store.Row {
+		return []store.Row{{Key: "a", Values: map[string]string{"balance": balance, "locked": locked}}}
+	}
+	opens, pays, locks := effectsOf(nil, account("1", "0")), effectsOf(account("1", "0"), account("2", "0")), effectsOf(account("2", "0"), account("2", "1"))
+	var s Survey
+	for _, m := range []struct {
+		body    string
+		effects []string
+	}{
+		{`{"events": [{"amount": 1}]}`, opens}, // an upsert
+		{`{"events": [{"amount": 2}]}`, pays},
+		{`{"events": [{"reason": "card"}]}`, locks},
+		{`{"events": [{"amount": 3, "note": "optional"}]}`, pays},
+		{`{"events": [{"reason": "cash"}]}`, locks},
+	} {
+		s.Samples, s.Traces = append(s.Samples, message.Sample{Body: m.body}), append(s.Traces, Trace{From: []string{"q"}, Work: []string{"upsert"}, Effects: m.effects})
+	}
+	if kinds, _ := s.Kinds(); len(kinds) != 2 || fmt.Sprint(kinds[1].Samples) != "[2 4]" {
+		t.Errorf("the kinds are %v", kinds)
+	}
+}
+
 func TestOnlyRelatedKindsInDifferentQueuesOvertakeEachOther(t *testing.T) {
 	t.Parallel()
 	for later, want := range map[string]bool{"d | p1 | products": true, "c | gone p1 | products search": false, "d | p2 | products": false, "d | p1 | audit": false} {
@@ -135,7 +159,8 @@ func TestChangedPlacesAreThoseBetweenTwoLooks(t *testing.T) {
 		return d
 	}
 	before, after := look(map[string]string{"kept": "1", "set": "1", "gone": "1"}), look(map[string]string{"kept": "1", "set": "2", "new": "1"})
-	if got := fmt.Sprint(changedPlaces(before, after, &scenario.Test{})); got != "[{gone false -1 []} {new false 1 []} {set false 0 []}]" {
+	const want = "[{gone false -1 [] [(removed)]} {new false 1 [] [(added)]} {set false 0 [] [(added) (removed)]}]"
+	if got := fmt.Sprint(changedPlaces(before, after, &scenario.Test{})); got != want {
 		t.Errorf("the places are %s", got)
 	}
 }

@@ -46,7 +46,8 @@ type Program struct {
 		Note(format string, args ...any)
 	}
 
-	box *sandbox.Sandbox // see World.Start
+	box  *sandbox.Sandbox  // see World.Start
+	only wire.Subscription // the one group that may read its topic; zero for all
 }
 
 // Product returns the usual port of the first broker that the program tries to reach. none is the
@@ -91,9 +92,11 @@ type subscribed struct {
 func (p Program) subscribe(
 	ctx context.Context, d brokers.Driver, at brokers.Address, proto wire.Protocol, use func(context.Context, subscribed) error,
 ) (found Found, _ error) {
-	w := &watcher{guard: p.newGuard()}
+	w := &watcher{guard: p.newGuard(), only: p.only}
 	supplier := new(sources.Topology).Supplier(&scenario.Scenario{Test: p.Test}, d, func() brokers.Address { return at })
-	l, err := p.open(ctx, supplier.Attach(proto), at.URL(), w)
+	proto = supplier.Attach(proto)
+	proto.Tested = p.only
+	l, err := p.open(ctx, proto, at.URL(), w)
 	if err != nil {
 		return Found{}, err
 	}

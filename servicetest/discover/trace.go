@@ -20,6 +20,10 @@ type Trace struct {
 	From   []string // the queues or topics that have delivered it or its consequences, in that order; nil if none has
 	Work   []string // the statements, the events and the changed places, sorted and without the sample's own IDs
 	Places []string // the names of those places
+	// IdleGroups lists those of several groups on its topic in which it has no work.
+	IdleGroups []string
+	// Effects has each column that it has changed in a row, and each place in which it has added or removed one, sorted.
+	Effects []string
 	// Rows has the place and the key of each row that it has added, changed or removed.
 	Rows map[string]bool
 }
@@ -50,10 +54,11 @@ func blindTraces(targets []string) []Trace {
 
 // place is a table, a family of keys or files, or a mock.
 type place struct {
-	name   string
-	isFree bool     // the program can make up such a name for each message
-	growth int      // the sign of the change in its rows
-	keys   []string // of those rows
+	name    string
+	isFree  bool     // the program can make up such a name for each message
+	growth  int      // the sign of the change in its rows
+	keys    []string // of those rows
+	effects []string // see Trace.Effects
 }
 
 // commonWords returns the words that all of several samples have. They tell no sample from another.
@@ -93,9 +98,12 @@ func traceOf(s message.Sample, common map[string]bool, e entry, places []place) 
 			p.name = general(p.name)
 		}
 		t.Places = append(t.Places, p.name)
+		for _, effect := range p.effects {
+			t.Effects = append(t.Effects, p.name+" "+general(effect))
+		}
 		t.Work = append(t.Work, [...]string{"removes from ", "changes ", "adds to "}[p.growth+1]+p.name)
 	}
-	t.Work = slices.Compact(slices.Sorted(slices.Values(t.Work)))
+	t.Work, t.Effects = slices.Compact(slices.Sorted(slices.Values(t.Work))), slices.Compact(slices.Sorted(slices.Values(t.Effects)))
 	return t
 }
 
@@ -115,7 +123,7 @@ func changedPlaces(before, after store.Difference, test *scenario.Test) (places 
 		if len(gone)+len(added) == 0 || test.Exempts(t.Name) || isFile && moment.IsLog(t.Name) {
 			continue
 		}
-		p := place{name: t.Name, isFree: isFile || t.Kind == scenario.ProbeRedis}
+		p := place{name: t.Name, isFree: isFile || t.Kind == scenario.ProbeRedis, effects: effectsOf(gone, added)}
 		if t.Kind == scenario.ProbeSQLite { // a server shows its statements instead, and an upsert is the same for any row
 			p.growth = cmp.Compare(len(added), len(gone))
 		}
@@ -127,6 +135,31 @@ func changedPlaces(before, after store.Difference, test *scenario.Test) (places 
 		places = append(places, p)
 	}
 	return places
+}
+
+// effectsOf names the columns in which the rows with the same key differ, and says whether other rows have come or gone.
+func effectsOf(gone, added []store.Row) (effects []string) {
+	before := map[string]store.Row{}
+	for _, r := range gone {
+		before[r.Key] = r
+	}
+	for _, r := range added {
+		was, isChanged := before[r.Key]
+		if !isChanged || r.Key == "" {
+			effects = append(effects, "(added)")
+			continue
+		}
+		delete(before, r.Key)
+		for column, value := range r.Values {
+			if was.Values[column] != value {
+				effects = append(effects, column)
+			}
+		}
+	}
+	if len(before) > 0 {
+		effects = append(effects, "(removed)")
+	}
+	return effects
 }
 
 const wordPattern = `[\pL\pN]+(?:[-@][\pL\pN]+)*`

@@ -13,6 +13,7 @@ import (
 type watcher struct {
 	wire.Unwatched
 	guard         *guard
+	only          wire.Subscription // see Program
 	mu            sync.Mutex
 	subscriptions []wire.Subscription
 	latest        time.Time
@@ -79,7 +80,10 @@ func (w *watcher) complete() bool {
 
 // hasPartitions reports whether each group has let the program begin to read.
 func (w *watcher) hasPartitions() bool {
-	return !slices.ContainsFunc(w.lasting(), func(s wire.Subscription) bool { return s.Standby })
+	return !slices.ContainsFunc(w.lasting(), func(s wire.Subscription) bool {
+		standsAside := s.To == w.only.To && s.By != w.only.By
+		return s.Standby && !standsAside
+	})
 }
 
 // lasting returns the subscriptions without the private queues of a framework, if any other is left.

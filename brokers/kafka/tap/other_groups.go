@@ -18,7 +18,7 @@ func (t *tap) standsAside(ctx context.Context, topic, group string) bool {
 		return false
 	}
 	t.watch.Subscribed(wire.Subscription{To: topic, By: group, Standby: true})
-	wire.Remark(t.watch, "the program also reads "+topic+" in the group "+group+", which got no message; test it with --group "+group)
+	wire.Remark(t.watch, "the group "+group+" also reads "+topic+", and gets no message in this test; --group "+group+" tests it")
 	return true
 }
 

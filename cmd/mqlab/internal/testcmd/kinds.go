@@ -65,14 +65,19 @@ func (l *learner) takeKinds(d brokers.Driver, r searchResult) error {
 		return l.choose(d, s.Found)
 	}
 	samples, needsProducer := l.samplesOf(r)
+	omissions := untested(s, workless)
 	for _, k := range all {
-		for _, sub := range f.readersOf(s, k) {
+		working, idle := f.readersOf(s, k)
+		for _, sub := range working {
 			f.kinds = append(f.kinds, f.kindOf(d, s, k, sub, samples))
+		}
+		for _, sub := range idle {
+			omissions = append(omissions, fmt.Sprintf("sample %d, which changes nothing in the group %s", k.Samples[0]+1, sub.By))
 		}
 	}
 	s.Samples = samples
 	f.meetings = f.meetingsOf(d, s, all)
-	f.kinds[0].untested = append(f.kinds[0].untested, untested(s, workless)...)
+	f.kinds[0].untested = omissions
 	producer := f.producer()
 	f.recorded.Producer = nil
 	if needsProducer {
@@ -80,7 +85,8 @@ func (l *learner) takeKinds(d brokers.Driver, r searchResult) error {
 	}
 	l.noteKinds(s, all)
 	if isWhole := len(f.kinds) == 1 && f.sample != "" && f.queue+f.topic == ""; isWhole {
-		return l.set(flagsOf(d, f.readersOf(s, all[0])[0])...)
+		working, _ := f.readersOf(s, all[0])
+		return l.set(flagsOf(d, working[0])...)
 	}
 	return nil
 }
@@ -128,14 +134,26 @@ func sourceOf(d brokers.Driver, sub wire.Subscription) (queue, topic, group stri
 	return "", sub.To, sub.By
 }
 
-// readersOf returns the subscriptions that a kind is tested for. Several groups may read one topic.
-func (f *testFlags) readersOf(s discover.Survey, k discover.Kind) []wire.Subscription {
+// readersOf returns the subscriptions that a kind is tested for. Several groups may read one topic, and some of them may have
+// nothing to do for that kind.
+func (f *testFlags) readersOf(s discover.Survey, k discover.Kind) (working, idle []wire.Subscription) {
 	wanted := wire.Subscription{To: cmp.Or(f.queue+f.topic, k.From[0]), By: f.group}
-	readers := slices.DeleteFunc(slices.Clone(s.Subscriptions), func(sub wire.Subscription) bool { return sub.To != wanted.To })
-	if len(readers) == 0 || wanted.By != "" {
-		return []wire.Subscription{wanted}
+	for _, sub := range s.Subscriptions {
+		switch {
+		case sub.To != wanted.To, wanted.By != "", scenario.MatchesAny(f.Exclude, history.InGroup(sub.To, sub.By)) && sub.By != "":
+		case s.IsIdle(k, sub.By):
+			idle = append(idle, sub)
+		default:
+			working = append(working, sub)
+		}
 	}
-	return readers
+	switch {
+	case working != nil:
+		return working, idle
+	case idle != nil: // their tests say what is wrong with the samples
+		return idle, nil
+	}
+	return []wire.Subscription{wanted}, nil
 }
 
 func namesOf(subscriptions []wire.Subscription) (names []string) {

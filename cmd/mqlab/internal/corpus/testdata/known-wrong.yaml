@@ -133,3 +133,9 @@ claim-without-lock:
 stock-shares-the-prefix:
   line: none
   why: A request to the queue's server that mentions no job is left out of the path.
+second-queue-gets-no-message:
+  says: PASSED
+  why: No message reaches the defect, so mqlab can only name the queue.
+second-group-has-nothing-to-do:
+  says: PASSED
+  why: No message reaches the defect, so mqlab can only name the group.

@@ -26,6 +26,14 @@ cases:
     why: A redelivery counts a view again. The survey of the messages is the first to use Redis.
     truth: {verdict: NOT SAFE, hazard: crash, cause: total-repeated, line: 'views.py:19'}
     run: demo 'products 3' --only 'before the ack' -- python views.py
+  second-queue-gets-no-message:
+    why: The defect is in the handler of deletions, but the test feeds only the queue of new products.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'products.py:29'}
+    run: BUG=1 rabbitmq --queue created --message '{"id":"product-{n}","price":100}' --exclude updated -- python products.py
+  second-group-has-nothing-to-do:
+    why: Two groups read one topic. The second books a refund again, but all messages are payments.
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'two_groups.py:33'}
+    run: kafka --messages-from 'python two_groups.py demo' -- python two_groups.py
   life-cycle-leaves-nothing:
     why: The same deletion, as the end of a life cycle.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'products.py:29'}
