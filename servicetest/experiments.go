@@ -52,7 +52,7 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, pool *broke
 		first, newNumbers = scenario.WellBefore(first), reserve
 	} else {
 		t.sends = &sender.Replays{Replayed: func() {
-			box.Say("send", "only talks to Redis, so mqlab repeats its requests, with new times and UUIDs")
+			box.Say("send", "only talks to Redis, so mqlab repeats its requests, with new times and IDs")
 		}}
 	}
 	x := experiment.Test{

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -22,12 +23,23 @@ var colour = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\
 // Write never fails. It drops colour codes, which would garble a quoted line.
 func (t *Tail) Write(b []byte) (int, error) {
 	const longestCode = 40 // bytes; a code may have begun in the previous write
+	if isFull := len(*t) == mostOutput; isFull && cap(*t) < mostOutput+len(b) {
+		*t = slices.Grow(*t, 4*mostOutput) // append would copy it all for every few writes
+	}
 	from := max(0, len(*t)-longestCode)
 	if *t = append(*t, b...); bytes.IndexByte((*t)[from:], '\x1b') >= 0 {
 		*t = append((*t)[:from], colour().ReplaceAll((*t)[from:], nil)...)
 	}
 	*t = (*t)[max(0, len(*t)-mostOutput):]
 	return len(b), nil
+}
+
+// Whole returns the output without a first line whose beginning may have been dropped.
+func (t *Tail) Whole() string {
+	if _, rest, found := bytes.Cut(*t, []byte("\n")); found && len(*t) == mostOutput {
+		return string(rest)
+	}
+	return string(*t)
 }
 
 // Lines returns the last n lines, each cut to a readable length.

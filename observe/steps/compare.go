@@ -146,7 +146,7 @@ func (c Comparison) Missing() (missing []Action) {
 			return (s.At == None || caughtUp) && s.Result == Done && key(s.Moments) == key(p.Moments)
 		}
 		idle := func(s Action) bool { return s.At == p.At && s.Result == NoRow && p.Last().Unchanged }
-		unseen := c.Own != nil && p.Works() && !refusedByServer(p.Moments) && c.Times(p.At) == 0
+		unseen := c.covers(p) && p.Works() && !refusedByServer(p.Moments) && c.Times(p.At) == 0
 		if unseen && !slices.ContainsFunc(c.Own, mayBe) && !slices.ContainsFunc(c.Own, idle) {
 			missing = append(missing, p)
 		}
@@ -194,6 +194,12 @@ func (c Comparison) Repeated() []Action {
 // Finished returns the steps that had taken effect when the fault came.
 func (c Comparison) Finished() []Action {
 	return slices.DeleteFunc(slices.Clone(c.Own), func(s Action) bool { return s.AfterFault || s.Result != Done || s.Arrives() })
+}
+
+// covers reports whether the own steps can show a step of the path. They begin with that message of a life cycle which the
+// fault is aimed at.
+func (c Comparison) covers(p Action) bool {
+	return c.Own != nil && (len(c.Own) == 0 || slices.ContainsFunc(c.Own, func(s Action) bool { return s.Last().Part <= p.Last().Part }))
 }
 
 // Redelivery returns the steps from the message's first arrival after the fault on.

@@ -196,3 +196,15 @@ func TestHandlersOfOneInstanceOverlap(t *testing.T) {
 		}
 	}
 }
+
+func TestAMessageBeforeTheRecordedOnesIsNotMissing(t *testing.T) {
+	step := func(part, at int, text string) (s Action) {
+		s.Moments, s.At = lineOf(text), at
+		s.Moments[0].Part = part
+		return s
+	}
+	c := Comparison{Path: []Action{step(0, 0, "1 INSERT:orders 1"), step(1, 1, "1 UPDATE:orders 1")}, Own: []Action{step(1, None, "1 delivery 7")}}
+	if got := fmt.Sprint(positions(c.Missing())); got != "[1]" {
+		t.Errorf("the missing steps are %s", got)
+	}
+}

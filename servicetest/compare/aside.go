@@ -71,6 +71,18 @@ func (o *Changes) recordsOf(t Table, number string) (records []store.Row) {
 	return records
 }
 
+// Lags reports whether the messages from some position on have left no row in a table that has one for each earlier message.
+func (o *Changes) Lags(from int) bool {
+	if from <= 0 || from >= len(o.Numbers) {
+		return false
+	}
+	return slices.ContainsFunc(o.Tables.ids(), func(p TableID) bool {
+		has := func(number string) bool { return o.recordsOf(o.Tables[p], number) != nil }
+		lacks := func(number string) bool { return !has(number) }
+		return !slices.ContainsFunc(o.Numbers[:from], lacks) && !slices.ContainsFunc(o.Numbers[from:], has)
+	})
+}
+
 // contains rules out most rows cheaply. Each message of a backlog is looked for among the rows of all others.
 func contains(r store.Row, text string) bool {
 	for column, value := range r.Values {

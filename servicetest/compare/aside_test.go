@@ -24,3 +24,11 @@ func TestAsideNeedsTheWholeMessageInAnUnusualPlace(t *testing.T) {
 		}
 	}
 }
+
+func TestLaterMessagesLagIfOnlyTheEarlierOnesHaveRows(t *testing.T) {
+	for line, want := range map[string]bool{`results {"id": "order-$1"}`: true, `latest {"id": "order-$2"}`: false, `totals {"sum": 5}`: false} {
+		if got := run(2, line).Lags(1); got != want {
+			t.Errorf("%s: got %t", line, got)
+		}
+	}
+}

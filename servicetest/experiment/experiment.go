@@ -165,6 +165,10 @@ func (t *Test) tryFaults(ctx context.Context) error {
 	if err != nil || t.latest.End() == nil {
 		return err
 	}
+	batchLags := t.known.Profile.Source.Jobs && t.latest.Changes().Lags(len(t.latest.Sent)-timing.Several) // a broker would show a stall
+	if batchLags {
+		t.Progress(progress.Progress{Phase: progress.Warning, Name: "without any fault, six jobs that arrived together seem to stay undone; mqlab checks that first"})
+	}
 	if t.slow, err = slowTimers(); err != nil {
 		return err
 	}
@@ -173,6 +177,11 @@ func (t *Test) tryFaults(ctx context.Context) error {
 	}
 	t.baselineOutcome = onceValues(func() (evidence.Outcome, error) { return t.compareBaseline(ctx) })
 	t.queue = newQueue(t)
+	if batchLags { // the faults would only take the processors from the runs that decide
+		if err := t.awaitBaseline(); err != nil {
+			return t.unlessBaseline(err)
+		}
+	}
 	finish := t.queue.run
 	if t.known.Setup.Choice.Dry {
 		finish = t.foresee

@@ -78,7 +78,7 @@ func rollbacks(line moment.Line, restart int) map[int]bool {
 // exceptionOf returns an error that the program has printed only since the strike. Unless the fault is itself an error,
 // nothing less than an exception counts.
 func exceptionOf(t, baseline *ledger.Trial) string {
-	reaction := string(t.Reaction)
+	reaction := t.Reaction.Whole()
 	usual := outputOf(baseline)
 	if earlier, _, found := strings.Cut(outputOf(t), reaction); found {
 		usual += earlier

@@ -46,3 +46,14 @@ func TestALongPathHasLooksAroundEachKindOfChange(t *testing.T) {
 		t.Errorf("the looks are %v", got)
 	}
 }
+
+func TestOnlyAGreetingOfTheOwnClientIsNoStep(t *testing.T) {
+	t.Parallel()
+	greeting, notice := moment.Moment{Verb: moment.Push}, moment.Moment{Verb: moment.Push, About: []string{"7"}}
+	if first := withoutGreetings(moment.Line{greeting, notice}, nil); !first[0].Background || first[1].Background {
+		t.Errorf("the line is %+v", first)
+	}
+	if first := withoutGreetings(moment.Line{greeting}, moment.Line{greeting}); first[0].Background {
+		t.Error("a push that each message has is background")
+	}
+}

@@ -3,6 +3,7 @@ package run
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/scenario"
@@ -98,7 +99,7 @@ func Measure(ctx context.Context, w World, k Knowledge, pace wait.Pace) (learned
 			return err
 		}
 		if r.Scenario.Supply() != 1 {
-			r.Profile.First = r.Profiler.Attributed(first)
+			r.Profile.First = withoutGreetings(r.Profiler.Attributed(first), r.Profile.One)
 		}
 		r.Injector.End(r.faultless())
 		err := r.conclude(ctx, false)
@@ -106,6 +107,19 @@ func Measure(ctx context.Context, w World, k Knowledge, pace wait.Pace) (learned
 		return err
 	})
 	return learned, r, err
+}
+
+// withoutGreetings marks the pushes in the line of a first message as background, if they name no message and no later message
+// has any. A program makes them when its own client connects.
+func withoutGreetings(first, later moment.Line) moment.Line {
+	isPush := func(m moment.Moment) bool { return m.Verb == moment.Push && !m.Background }
+	if slices.ContainsFunc(later, isPush) {
+		return first
+	}
+	for i, m := range first {
+		first[i].Background = m.Background || isPush(m) && m.About == nil
+	}
+	return first
 }
 
 // warmUp brings the program into the state in which a fault meets it.

@@ -49,8 +49,21 @@ func (v *view) doubtStall(s *history.Stall) string {
 	case d.is(hangs) && !v.anyArrived():
 		return fmt.Sprintf("the program has subscribed, but has read none of the messages in %s for %s",
 			v.Profile.Source.Name, d.detail)
+	case d.is(hangs) && v.Profile.Source.Subscribes() && v.storedWithoutAck(s) != "": // it may also be waiting for another service
+		return fmt.Sprintf("the program has stored a message (%s), but has not acknowledged it for %s; "+
+			"if its handler has no further step, the ack is missing, and each restart gets all messages again", v.storedWithoutAck(s), d.detail)
 	}
 	return v.worded(d).sentence()
+}
+
+// storedWithoutAck returns the first write for a message that the program still owes, or "".
+func (v *view) storedWithoutAck(s *history.Stall) string {
+	for _, m := range v.own {
+		if slices.Contains(s.Owed, m.Number) && m.Work.Began != "" && !m.Work.Erred {
+			return m.Work.Began
+		}
+	}
+	return ""
 }
 
 func allAside(place string) string {

@@ -215,3 +215,27 @@ func TestAHalfDoneMessageNeedsMoreThanAnAck(t *testing.T) {
 		t.Errorf("the advice is %q", f.Advice)
 	}
 }
+
+func TestABaselineRunNamesTheMissingAck(t *testing.T) {
+	h := loadHistory(t, "hangs")
+	first := &h.Messages[0]
+	h.Trials, h.Messages = h.Trials[:1], h.Messages[:1]
+	h.Course.Stage = history.Baseline
+	h.Trials[0].Stall = &history.Stall{Waited: time.Minute, Owed: []string{first.Number}}
+	first.Ending, first.Deliveries, first.Work.Began = history.Unsettled, 1, "COMMIT"
+	if f := Findings(h)[0]; f.Fails() || !strings.Contains(f.Reason, "(COMMIT), but has not acknowledged it") {
+		t.Errorf("the finding is %+v", f)
+	}
+}
+
+func TestAJobThatARunningWorkerKeepsIsStuck(t *testing.T) {
+	h := loadHistory(t, "never-returned")
+	h.Trials[0].Shown, h.Trials = h.Trials[1].Shown, h.Trials[:1]
+	h.Profile.One = append(h.Profile.One, moment.Moment{Verb: moment.Send, Chore: true})
+	for i := range h.Messages {
+		h.Messages[i].Trial, h.Messages[i].Work.Orphaned = 0, false
+	}
+	if f := Findings(h)[0]; f.Cause != hangs.word || f.Advice != "" {
+		t.Errorf("the finding is %+v", f)
+	}
+}

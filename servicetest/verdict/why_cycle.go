@@ -51,8 +51,15 @@ func (v *view) whyMisplaced(m *history.Message) *diagnosis {
 	if d == nil || v.trial.FaultKind().Hazard != fault.Order || left.Event() != "" {
 		return nil
 	}
-	if isRevived := v.State.Undone && left.Whole && left.Surplus; isRevived {
-		d.cause = d.with(d.reason, "let a deletion leave a mark in "+left.Place+", also if it finds nothing there, and let no other message store what is marked")
+	var revived []string
+	for _, row := range m.Differences {
+		if row.Whole && row.Surplus && row.Event() == "" && !slices.Contains(revived, row.Place) {
+			revived = append(revived, row.Place)
+		}
+	}
+	if v.State.Undone && slices.Contains(revived, left.Place) {
+		d.cause = d.with(d.reason, "let a deletion leave a mark in "+strings.Join(revived, " and in ")+
+			", also if it finds nothing there, and let no other message store what is marked")
 	}
 	return d
 }

@@ -14,8 +14,8 @@ var (
 	complaint = lazy.Regexp(`(?i)error|exception|panic|fatal|fail|refused|denied|cannot|unable`)
 	thrown    = lazy.Regexp(`\b_?[A-Z]\w*(Error|Exception)\b|^(panic|Error):`) // a class, unlike the field lastError
 	logLevel  = lazy.Regexp(`\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)\b|(?i:\blevel"?[=:] ?"?\w+)`)
-	// stackFrame matches the lines that Java, .NET, Node.js and libpq print below an exception.
-	stackFrame = lazy.Regexp(`^(\s|[}\]]|Node\.js v|(LINE \d+|DETAIL|HINT|CONTEXT): )`)
+	// stackFrame matches the lines that Java, .NET, Node.js and libpq print below an exception, and a remark in brackets.
+	stackFrame = lazy.Regexp(`^(\s|[}\]]|Node\.js v|(LINE \d+|DETAIL|HINT|CONTEXT): )|^(\([^()]*\)|\[\w+: .*\])\s*$`)
 	// accessLog matches the line in which a web server logs a request and its status.
 	accessLog = lazy.Regexp(`HTTP/[\d.]+\S* \d{3}\b`)
 )

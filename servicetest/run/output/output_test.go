@@ -26,7 +26,8 @@ func TestTheProgramsOwnException(t *testing.T) {
 
 func TestACrashLoopQuotesTheErrorAndNotItsDetails(t *testing.T) {
 	const want = "psycopg.errors.UniqueViolation: duplicate key"
-	for _, details := range []string{"\tat shop.Main.run", "LINE 1: INSERT INTO t\n  ^", "DETAIL:  Key (id)=(1) already exists."} {
+	for _, details := range []string{"\tat shop.Main.run", "LINE 1: INSERT INTO t\n  ^", "DETAIL:  Key (id)=(1) already exists.",
+		"[SQL: INSERT INTO t (id) VALUES (%s)]\n(Background on this error at: the manual)"} {
 		if got := lastTelling("starting\n" + want + "\n" + details); got != want {
 			t.Errorf("the line is %q", got)
 		}

@@ -66,7 +66,7 @@ func (t *Trial) Untouched() (n int) {
 
 // SilentServer returns the server of a failed request if the program has sent nothing there since.
 func (t *Trial) SilentServer() string {
-	if !t.Struck() || t.FaultKind().Error == "" {
+	if isReplaced := t.Timeline.Restart > 0; isReplaced || !t.Struck() || t.FaultKind().Error == "" { // a new instance has new connections
 		return ""
 	}
 	failed := t.lastMoment()

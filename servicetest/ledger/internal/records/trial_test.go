@@ -1,6 +1,11 @@
 package records
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/mqlab/mqlab/observe/moment"
+	"github.com/mqlab/mqlab/scenario/fault"
+)
 
 func TestAUsualObjectionIsNoComplaint(t *testing.T) {
 	r := &Records{Trials: []*Trial{{}, {}}}
@@ -24,5 +29,15 @@ func TestASecondAckWithoutAFaultGetsARemark(t *testing.T) {
 	r.Complained("unknown delivery tag 1")
 	if r.Contact.Remark == "" {
 		t.Error("there is no remark")
+	}
+}
+
+func TestANewInstanceHasNoBrokenConnection(t *testing.T) {
+	trial := &Trial{Line: moment.Line{{Verb: moment.Send, Target: "cache"}}}
+	trial.Where, trial.Kind = "before DEL", fault.FailWrite.ID
+	before := trial.SilentServer()
+	trial.Timeline.Restart = 2
+	if after := trial.SilentServer(); before != "cache" || after != "" {
+		t.Errorf("the silent server is %q before the restart, and %q after it", before, after)
 	}
 }
