@@ -3,6 +3,7 @@
 package tracer
 
 import (
+	"bufio"
 	"encoding/binary"
 	"fmt"
 	"net/netip"
@@ -53,14 +54,24 @@ func (c *call) absolute(path string) string {
 
 // chosenAddress returns the address of a listening TCP socket whose port the kernel has chosen, or "".
 func (c *call) chosenAddress() string {
-	const localColumn, inodeColumn = 1, 9
-	name := c.opened(0)
-	for _, table := range []string{"tcp", "tcp6"} {
-		text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/net/%s", c.thread, table)) // a kernel may lack IPv6
-		for line := range strings.Lines(string(text)) {
-			if columns := strings.Fields(line); len(columns) > inodeColumn && "socket:["+columns[inodeColumn]+"]" == name {
-				return tableAddress(columns[localColumn]).String()
-			}
+	const localColumn, inodeColumn, lineLength = 1, 9, 150
+	if !c.overTCP() {
+		return ""
+	}
+	table := "tcp"
+	if strings.Contains(c.protocolName(), "v6") {
+		table = "tcp6"
+	}
+	file, err := os.Open(fmt.Sprintf("/proc/%d/net/%s", c.thread, table))
+	if err != nil { // the process has ended
+		return ""
+	}
+	defer file.Close()
+	// The listeners come first. With short reads, the kernel need not go through its large table of all connections.
+	name, lines := c.opened(0), bufio.NewReaderSize(file, lineLength)
+	for line, err := lines.ReadString('\n'); err == nil; line, err = lines.ReadString('\n') {
+		if columns := strings.Fields(line); len(columns) > inodeColumn && "socket:["+columns[inodeColumn]+"]" == name {
+			return tableAddress(columns[localColumn]).String()
 		}
 	}
 	return ""

@@ -61,6 +61,23 @@ func TestTheEstimateIncludesTheReferences(t *testing.T) {
 	}
 }
 
+func TestTheEstimateIncludesTheFaultsThatFollowOthers(t *testing.T) {
+	now, faults := time.Now(), make([]plan.Fault, 40)
+	for i := range 20 {
+		faults[i].Follows = "an error"
+	}
+	counts := tally{began: now.Add(-20 * time.Minute)}
+	counts.expect(faults)
+	counts.ended, counts.needed = faults[:20], 10
+	if left := counts.left(now, 0, 0); left < 20*time.Minute || counts.planned() != 30 {
+		t.Errorf("%s are left of %d faults, although all faults so far have needed a further one", left, counts.planned())
+	}
+	counts.needless = 10
+	if left := counts.left(now, 0, 0); left > 15*time.Minute {
+		t.Errorf("%s are left for 10 faults of a minute each", left)
+	}
+}
+
 func TestWorldsGrowOnlyWhileTheProcessorsHaveRoom(t *testing.T) {
 	stat := func(busy, idle int) string {
 		return fmt.Sprintf("cpu  %d 0 0 %d 0 0\ncpu0 1\ncpu1 1\nintr 5\n", busy, idle)

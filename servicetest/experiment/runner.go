@@ -68,14 +68,7 @@ func (r *runner) with(f func()) {
 }
 
 // expect takes the faults that the progress counts beside those that have been enqueued.
-func (r *runner) expect(faults []plan.Fault) {
-	r.with(func() {
-		r.tally.expected = slices.Concat(r.tally.queued, slices.DeleteFunc(slices.Clone(faults), isConditional))
-	})
-}
-
-// isConditional reports whether a fault runs only if another has shown that it is worth a try.
-func isConditional(f plan.Fault) bool { return f.Follows != "" }
+func (r *runner) expect(faults []plan.Fault) { r.with(func() { r.tally.expect(faults) }) }
 
 func (r *runner) enqueue(ctx context.Context, e *entry) {
 	e.previous = r.last
@@ -92,10 +85,11 @@ func (r *runner) enqueue(ctx context.Context, e *entry) {
 	e.previous = e.follows // it passes the waiting faults, which cannot begin while it is a suspect
 	r.running.Go(func() {
 		if !isNeeded(e) {
+			r.with(func() { r.tally.needless++ })
 			e.finish(nil)
 			return
 		}
-		r.with(func() { r.waiting = slices.Insert(r.waiting, 0, e) })
+		r.with(func() { r.tally.needed, r.waiting = r.tally.needed+1, slices.Insert(r.waiting, 0, e) })
 		r.work(ctx)
 	})
 }

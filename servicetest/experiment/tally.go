@@ -14,6 +14,21 @@ import (
 type tally struct {
 	began                            time.Time
 	expected, queued, running, ended []plan.Fault
+	// The faults that follow another are in neither expected nor queued. conditional counts them all, and the other two count
+	// those for which that other fault has ended.
+	conditional, needed, needless int
+}
+
+// expect takes the faults that are still to be enqueued.
+func (t *tally) expect(faults []plan.Fault) {
+	certain := slices.DeleteFunc(slices.Clone(faults), func(f plan.Fault) bool { return f.Follows != "" })
+	t.expected, t.conditional = slices.Concat(t.queued, certain), max(t.conditional, len(faults)-len(certain))
+}
+
+// undecided estimates how many further conditional faults will be needed, from their share so far.
+func (t *tally) undecided() int {
+	decided := t.needed + t.needless
+	return max(0, t.conditional-decided) * (t.needed + 1) / (decided + 1)
 }
 
 func (t *tally) end(f plan.Fault) {
@@ -24,7 +39,7 @@ func (t *tally) end(f plan.Fault) {
 
 func (t *tally) begun() int { return len(t.running) + len(t.ended) }
 
-func (t *tally) planned() int { return max(len(t.expected), len(t.queued), t.begun()) }
+func (t *tally) planned() int { return max(max(len(t.expected), len(t.queued))+t.needed, t.begun()) }
 
 // awaited describes the fault that has been running for longest.
 func (t *tally) awaited(p *history.Profile) string {
@@ -45,5 +60,5 @@ func (t *tally) left(now time.Time, referencesBegun, referencesEnded int) time.D
 	for _, f := range t.ended {
 		delete(sizes, [2]int{f.Messages, f.Meanwhile})
 	}
-	return timing.Left(now.Sub(t.began), len(t.ended)+referencesEnded, t.planned()+referencesBegun+len(sizes))
+	return timing.Left(now.Sub(t.began), len(t.ended)+referencesEnded, t.planned()+t.undecided()+referencesBegun+len(sizes))
 }

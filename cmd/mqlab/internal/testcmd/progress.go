@@ -98,7 +98,7 @@ type progressLog struct {
 	*Tester
 	mu     sync.Mutex
 	status status
-	latest progress.Progress // the beginning of a fault
+	latest progress.Progress // with a count
 	ended  int
 }
 
@@ -109,8 +109,10 @@ func (l *progressLog) add(p progress.Progress) {
 		l.Doing(line)
 	}
 	switch p.Phase {
-	case progress.Injecting:
-		l.latest = p
+	case progress.Injecting, progress.Waiting:
+		if p.Planned > 0 {
+			l.latest = l.status.counted
+		}
 	case progress.Injected:
 		l.ended++
 		fault := l.latest

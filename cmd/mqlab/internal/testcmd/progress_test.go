@@ -52,11 +52,12 @@ func TestLogHasOneLineForEachFault(t *testing.T) {
 		{Phase: progress.Injecting, Name: "before the ack", Number: 2, Planned: 31, Left: time.Minute},
 		{Phase: progress.Waiting, Name: "the program to subscribe"},
 		{Phase: progress.Injected, Finding: evidence.Finding{Fault: "before the ack", Outcome: evidence.Duplicated, Reason: "2 rows"}},
+		{Phase: progress.Waiting, Name: "one fault", Number: 31, Planned: 31, Left: time.Minute},
 		{Phase: progress.Injected, Finding: evidence.Finding{Fault: "on delivery", Outcome: evidence.Once}},
 	} {
 		log.add(p)
 	}
-	if want := "fault 1/31, about 1m0s left: before the ack: DUPLICATED: 2 rows\nfault 2/31, about 1m0s left: on delivery: ok\n"; text.String() != want {
+	if want := "fault 1/31, about 1m0s left: before the ack: DUPLICATED: 2 rows\nfault 2/31: on delivery: ok\n"; text.String() != want {
 		t.Errorf("the log is %q, want %q", &text, want)
 	}
 }
