@@ -84,10 +84,14 @@ func (r Recorder) Received(m moment.Moment, data []byte) (numbers []string) {
 		return nil
 	}
 	r.producer.fetching = r.CallsProgram() && r.mayHaveJob()
-	inHand := func(n string) bool { return slices.Contains(by.handler.Hand, &r.messages[n].work) }
 	answer := r.Answered(m, data)
+	isKnown := func(n string) bool {
+		job := r.messages[n]
+		isTakenAgain := job.trial.FaultKind() == fault.Overrun && job.trial.Struck() && job.fetch == fetchOf(answer.Request) // its handler is held
+		return slices.Contains(by.handler.Hand, &job.work) && !isTakenAgain
+	}
 	numbers, guessed := by.worker.JobsIn(m.Target, len(data), answer, r.jobTrial())
-	numbers = slices.DeleteFunc(numbers, inHand)
+	numbers = slices.DeleteFunc(numbers, isKnown)
 	if len(numbers) == 0 {
 		return nil
 	}
@@ -113,14 +117,18 @@ func (r Recorder) Received(m moment.Moment, data []byte) (numbers []string) {
 
 // cameWith takes the request whose answer has the job. Another one than the first may only list the job.
 func (m *Message) cameWith(request moment.Moment) {
-	fetch := "a push"
-	if answersInTurn(request) {
-		fetch = fmt.Sprint(request.ToQueue(nil).Name(), request.Code)
-	}
+	fetch := fetchOf(request)
 	if m.fetch == fetch {
 		m.Work.Retaken++
 	}
 	m.fetch = cmp.Or(m.fetch, fetch)
+}
+
+func fetchOf(request moment.Moment) string {
+	if !answersInTurn(request) {
+		return "a push"
+	}
+	return fmt.Sprint(request.ToQueue(nil).Name(), request.Code)
 }
 
 func (r Recorder) fetched(m *Message, data []byte) {
