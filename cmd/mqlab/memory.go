@@ -30,6 +30,6 @@ func retarget() {
 
 // percentFor allows a fixed amount of garbage, within the bounds in which collections stay cheap.
 func percentFor(liveBytes uint64) int {
-	const garbage, least = 128 << 20, 40
+	const garbage, least = 96 << 20, 20
 	return int(min(start.GCPercent, max(least, 100*garbage/max(1, liveBytes))))
 }

@@ -214,12 +214,15 @@ func (p *pool) complete(h *history.History) {
 }
 
 // close closes all worlds but the first.
-func (p *pool) close() (err error) {
-	for _, box := range p.opened {
-		err = errors.Join(err, box.Close())
+func (p *pool) close() error {
+	failures := make([]error, len(p.opened))
+	var closing sync.WaitGroup
+	for i, box := range p.opened {
+		closing.Go(func() { failures[i] = box.Close() })
 	}
+	closing.Wait()
 	if p.snapshot != nil {
-		err = errors.Join(err, p.snapshot.Close())
+		failures = append(failures, p.snapshot.Close())
 	}
-	return err
+	return errors.Join(failures...)
 }
