@@ -52,6 +52,7 @@ type Test struct {
 	// Archive gets all that the judge reads. It may be nil.
 	Archive *judge.Archive
 
+	began      time.Time
 	pool       pool
 	paces      paces
 	references references
@@ -79,7 +80,7 @@ type Result struct {
 
 // Run performs the test. It has a result also if ctx ends, unless the program has not even started.
 func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
-	began := time.Now()
+	t.began = time.Now()
 	t.pool.first, t.known.First, t.lines.busy = t.Sandbox, t.First, make(chan struct{}, 1)
 	defer func() { err = errors.Join(err, t.pool.close()) }()
 	limited, release := t.Budget.Limit(ctx, timing.Reaction) // which leaves the time to close the worlds
@@ -113,7 +114,7 @@ func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
 	}
 	t.lines.addTo(h)
 	t.pool.complete(h)
-	h.Course.Started, h.Course.Ended = began, time.Now()
+	h.Course.Started, h.Course.Ended = t.began, time.Now()
 	return result, nil
 }
 
@@ -268,6 +269,7 @@ func (t *Test) foresee(context.Context) error {
 	c := t.latest.History.Course
 	t.queue.agenda.Seen.Hidden = t.judge.HiddenSteps()
 	t.forecast = t.queue.agenda.Forecast(c.Ended.Sub(c.Started) / time.Duration(min(t.pool.worlds, thisMachine().cores)))
+	t.forecast.Time += time.Since(t.began) // a whole test has these runs too
 	return nil
 }
 

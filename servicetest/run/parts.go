@@ -142,8 +142,8 @@ func (r *running) inspect(ctx context.Context, i *ledger.Instance, m moment.Mome
 }
 
 // clues returns what helps the user with a failed set-up. Call it before close.
-func (r *running) clues(h *history.History) instance.Clues {
-	c := r.Supervisor.Clues(&h.Course)
+func (r *running) clues() instance.Clues {
+	c := r.Supervisor.Clues()
 	if rows := r.Prober.ForeignRows(); rows != nil {
 		c.Rows, c.Row = len(rows), rows[0]
 	}

@@ -95,6 +95,9 @@ func perform(ctx context.Context, w World, k Knowledge, s Script, learned *Knowl
 		if err = r.connect(ctx); err == nil {
 			err = task(r, ctx)
 		}
+		if mayBeShown := err != nil || learned != nil; mayBeShown { // it takes long to hide the secrets in a large output
+			r.recording.Clues = r.clues()
+		}
 		r.finish(ctx)
 		r.recording = r.numbers.asScripted(r.recording)
 		if learned != nil {
@@ -174,7 +177,8 @@ func (r *running) faultless() *ledger.Trial { return ledger.Trials(r.Ledger)[0] 
 // finish ends the run. The world is restored before its next use, so the program needs no orderly end.
 func (r *running) finish(ctx context.Context) {
 	rec, h := &r.recording, r.Recorder.History()
-	rec.History, rec.Skipped, rec.Clues, rec.Sent = h, r.skipped(), r.clues(h), r.sent()
+	r.Supervisor.NoteConnections(&h.Course)
+	rec.History, rec.Skipped, rec.Sent = h, r.skipped(), r.sent()
 	for _, i := range ledger.Read(r.Ledger, func(records *ledger.Records) []*ledger.Instance { return records.Instances }) {
 		if !i.Ended() {
 			i.Process.Kill()

@@ -39,14 +39,19 @@ type Clues struct {
 	Misses   []mock.Miss
 }
 
-// Clues returns the clues of the instances, and notes their connections in the course of the test. Call it before
-// the program's last shutdown, whose output would hide the cause.
-func (s *Supervisor) Clues(course *history.Course) Clues {
+// NoteConnections adds the connections of the instances to the course of the test.
+func (s *Supervisor) NoteConnections(course *history.Course) {
+	if s.latest != nil {
+		course.Unconnected, course.Foreign = s.launcher.Accepted() == 0, s.launcher.Foreign()
+	}
+}
+
+// Clues returns the clues of the instances. Call it before the program's last shutdown, whose output would hide the cause.
+func (s *Supervisor) Clues() Clues {
 	const lastWords = 5 // lines
 	if s.latest == nil {
 		return Clues{}
 	}
-	course.Unconnected, course.Foreign = s.launcher.Accepted() == 0, s.launcher.Foreign()
 	c := Clues{Exits: s.exits, Exit: s.lastEnd, Denied: s.launcher.Denied(), Sought: s.launcher.Sought()}
 	if l, learns := s.launcher.(portLearner); learns {
 		c.BrokerPort = l.UsedPort()

@@ -17,7 +17,7 @@ func (a *Tester) noteForecast(f *history.Forecast) {
 		a.foreseen += f.Time
 		return
 	}
-	a.Note("without --dry, the test begins with %d fault(s), which take roughly %s:", len(f.Faults), roundForecast(f.Time))
+	a.Note("without --dry, the test begins with %d fault(s), and takes roughly %s:", len(f.Faults), roundForecast(f.Time))
 	byHazard := func(a, b history.Planned) int { return cmp.Compare(a.Hazard, b.Hazard) }
 	for _, p := range slices.SortedStableFunc(slices.Values(f.Faults), byHazard) {
 		a.Note("  %-10s  %s", p.Hazard, p.Name)

@@ -41,8 +41,8 @@ func (f *testFlags) readMessage() (err error) {
 	return f.completeNext(replace)
 }
 
-// largestBody is the most that any of the brokers accepts by default.
-const largestBody = 128 << 20
+// largestBody is the most that the latest release of any broker accepts by default. A test holds hundreds of copies.
+const largestBody = 16 << 20
 
 // bodyOf returns the content of @FILE, or any other text as it is. It reads a file only once, because the file may be a pipe.
 func (f *testFlags) bodyOf(text string) (string, error) {

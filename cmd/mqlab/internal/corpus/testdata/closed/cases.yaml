@@ -101,6 +101,11 @@ cases:
     why: Each job is acknowledged after its idempotent work.
     truth: {verdict: SAFE}
     run: on_nats
+  lease-ends-in-the-same-worker:
+    why: A job that takes over a second comes again, to another thread of its worker.
+    truth: {verdict: NOT SAFE, hazard: slow, cause: overran, line: 'short_lease.py:13'}
+    run: |
+      mqlab test --server nats --instances 1 --send 'python short_lease.py order-{n}' --only 'slow before' -- python short_lease.py
   claim-without-lock:
     why: The claim chooses its job without a lock, so two workers that ask at once both ship it.
     truth: {verdict: NOT SAFE, hazard: instances, cause: raced, line: 'claim.py:17'}
