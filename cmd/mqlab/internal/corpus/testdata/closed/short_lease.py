@@ -10,7 +10,7 @@ from nats.js.api import ConsumerConfig
 
 def book(order: str) -> None:
     with open("ledger.txt", "a") as ledger:
-        print(order, file=ledger)
+        print(order, file=ledger, flush=True)
 
 
 async def handle(message: Msg) -> None:
