@@ -63,6 +63,8 @@ type Protocol struct {
 	Supply func(context.Context, Use, Resource)
 	// Tested names the topic and the group of a test.
 	Tested Subscription
+	// HoldsGroupsBack is set if the other groups then get no message from that topic.
+	HoldsGroupsBack bool
 
 	absent bool
 }

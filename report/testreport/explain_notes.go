@@ -36,7 +36,7 @@ func (d *defect) whyNoLine() string {
 		return "the cause is in the code that starts the program"
 	case d.struckAtFetch():
 		return "the cause is the way in which the worker fetches its jobs, and mqlab finds no line for a fetch"
-	case d.blame.OffPath && d.index == 0:
+	case d.blame.OffPath && d.index == 0: // no fault has made any code run
 		return "the evidence points to no single step"
 	case d.blame.OffPath:
 		return "the cause is a setting, or code that runs only after a fault"

@@ -26,7 +26,7 @@ func (d *defect) title() string {
 	case d.index == 0 && race != nil:
 		return "without any fault, a race between two handlers " + d.effect()
 	case d.index == 0 && d.finding.Cause == "hangs" && d.history.Profile.Source.Jobs:
-		return "without any fault, jobs that arrive together never end"
+		return "without any fault, a running worker never ends its jobs"
 	case d.blame.Sides == evidence.SidesBatch:
 		return "without any fault, messages that arrive together leave other data than one by one"
 	case d.trial.Kind == "":

@@ -89,6 +89,9 @@ func (f feeding) survey(ctx context.Context) (s Survey, err error) {
 			t.Work = slices.DeleteFunc(t.Work, func(step string) bool { return !slices.Contains(again.Traces[i].Work, step) })
 		}
 	}
+	if _, protocol := f.box.Broker(); !protocol.HoldsGroupsBack {
+		return s, nil
+	}
 	for _, f.only = range s.rivals() {
 		alone, err := repeat(f)
 		if err != nil {

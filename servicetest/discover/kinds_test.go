@@ -74,13 +74,14 @@ func TestHandlersWithTheSameStatementsDifferInFieldsAndEffects(t *testing.T) {
 		body    string
 		effects []string
 	}{
-		{`{"events": [{"amount": 1}]}`, opens}, // an upsert
-		{`{"events": [{"amount": 2}]}`, pays},
-		{`{"events": [{"reason": "card"}]}`, locks},
-		{`{"events": [{"amount": 3, "note": "optional"}]}`, pays},
-		{`{"events": [{"reason": "cash"}]}`, locks},
+		{`{"events": [{"balance": 1}]}`, opens}, // an upsert
+		{`{"events": [{"balance": 2}]}`, pays},
+		{`{"events": [{"locked": "card"}]}`, locks},
+		{`{"events": [{"balance": 3, "note": "optional"}]}`, pays},
+		{`{"events": [{"locked": "cash"}]}`, locks},
 	} {
-		s.Samples, s.Traces = append(s.Samples, message.Sample{Body: m.body}), append(s.Traces, Trace{From: []string{"q"}, Work: []string{"upsert"}, Effects: m.effects})
+		sample := message.Sample{Body: m.body}
+		s.Samples, s.Traces = append(s.Samples, sample), append(s.Traces, traceOf(sample, nil, entry{from: []string{"q"}}, []place{{name: "accounts", effects: m.effects}}))
 	}
 	if kinds, _ := s.Kinds(); len(kinds) != 2 || fmt.Sprint(kinds[1].Samples) != "[2 4]" {
 		t.Errorf("the kinds are %v", kinds)

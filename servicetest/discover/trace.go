@@ -99,7 +99,7 @@ func traceOf(s message.Sample, common map[string]bool, e entry, places []place) 
 		}
 		t.Places = append(t.Places, p.name)
 		for _, effect := range p.effects {
-			t.Effects = append(t.Effects, p.name+" "+general(effect))
+			t.Effects = append(t.Effects, p.name+" "+moment.General(effect)) // a column often has the name of a field
 		}
 		t.Work = append(t.Work, [...]string{"removes from ", "changes ", "adds to "}[p.growth+1]+p.name)
 	}

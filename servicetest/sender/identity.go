@@ -21,12 +21,16 @@ const (
 	randomUUID  idKind = iota + 1
 	randomBytes        // in hex, as the ID of a Sidekiq job
 	processID
-	// derivedUUID is a name-based UUID in a request with the process ID, as Celery's address for replies. It may be
-	// derived from the process, or from the message; see evidence.kept.
-	derivedUUID
+	// replyAddress is the name-based UUID that Celery derives from its process. Any other may be derived from the job.
+	replyAddress
 )
 
-var anyUUID = lazy.Regexp(`[0-9a-f]{8}-[0-9a-f]{4}-[345][0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}`)
+const uuidPattern = `[0-9a-f]{8}-[0-9a-f]{4}-%c[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}`
+
+var (
+	uuid4   = lazy.Regexp(fmt.Sprintf(uuidPattern, '4'))
+	replyTo = lazy.Regexp(`"reply_to": ?"(` + fmt.Sprintf(uuidPattern, '3') + `)"`)
+)
 
 // uuidVersion is the position of the version in the text of a UUID.
 const uuidVersion = 14
@@ -66,16 +70,14 @@ func (id *identity) with(f func()) {
 func (id *identity) idsIn(request string) (found values) {
 	id.mu.Lock()
 	defer id.mu.Unlock()
-	namesProcess := slices.Contains(digits.All(request, 1), id.process)
-	if namesProcess {
+	if slices.Contains(digits.All(request, 1), id.process) {
 		found = append(found, value{text: id.process, kind: processID})
 	}
-	for _, text := range anyUUID().FindAllString(request, -1) {
-		if text[uuidVersion] == '4' {
-			found = append(found, value{text: text, kind: randomUUID})
-		} else if namesProcess {
-			found = append(found, value{text: text, kind: derivedUUID})
-		}
+	for _, text := range uuid4().FindAllString(request, -1) {
+		found = append(found, value{text: text, kind: randomUUID})
+	}
+	for _, match := range replyTo().FindAllStringSubmatch(request, -1) {
+		found = append(found, value{text: match[1], kind: replyAddress})
 	}
 	for _, text := range id.drawn {
 		if strings.Contains(request, text) {

@@ -52,7 +52,6 @@ type evidence struct {
 	first   *take
 	files   files      // that the latest take has read
 	answers [][]string // of each take, as patterns
-	kept    []string   // the name-based UUIDs that have been the same in all takes; no other has occurred twice
 	steady  bool       // two takes have had the same answers
 	varied  calendar   // the parts in which the time of a take has differed from that of the first
 }
@@ -69,16 +68,6 @@ func (e evidence) covers(c Replayable) bool {
 // expects reports whether a take has begun with these answers.
 func (e evidence) expects(answers []string) bool {
 	return slices.ContainsFunc(e.answers, func(known []string) bool { return slices.Equal(known[:len(answers)], answers) })
-}
-
-// noteKept reports whether a later take shares the same name-based UUIDs with the first one as the takes before it.
-func (e *evidence) noteKept(t *take) bool {
-	isNew := func(id string) bool { return !slices.Contains(e.first.values.ids(derivedUUID), id) }
-	shared := slices.DeleteFunc(t.values.ids(derivedUUID), isNew)
-	if isSecond := len(e.answers) == 1 && !e.steady; isSecond {
-		e.kept = shared
-	}
-	return slices.Equal(e.kept, shared)
 }
 
 // Send has the effects of the command, with or without running it.
@@ -141,7 +130,7 @@ func (m *Replays) add(line string, t *take) bool {
 	if m.lines == nil {
 		m.lines, m.uuids = map[string]evidence{}, map[string]bool{}
 	}
-	for _, id := range t.values.ids(randomUUID) {
+	for _, id := range t.values.ids(randomUUID, replyAddress) {
 		if m.uuids[id] { // so it is not random
 			return false
 		}
@@ -152,9 +141,6 @@ func (m *Replays) add(line string, t *take) bool {
 		e.first = t
 	}
 	if t.server != e.first.server || !slices.Equal(t.requestPatterns(), e.first.requestPatterns()) {
-		return false
-	}
-	if t != e.first && !e.noteKept(t) {
 		return false
 	}
 	if answers := t.answerPatterns(); e.expects(answers) {

@@ -23,6 +23,7 @@ type recorder struct {
 	began, lastRequest time.Time
 	server, target     string
 	connections        []*connection // in the order of their first use
+	opened             int
 	files              files
 	didMore            bool // than talk to one server
 }
@@ -30,6 +31,7 @@ type recorder struct {
 // connection holds the bytes that have passed through one.
 type connection struct {
 	name           string
+	opened         int // counts the connections that the command had opened when it first used this one
 	sent, received []byte
 }
 
@@ -61,6 +63,12 @@ func (r *recorder) attach(t *tracer.Options) {
 	r.starts++
 	r.words = strings.Join(slices.Concat(t.Command, t.Env), " ")
 	t.Route, t.RouteSocket = r.routing(t.Route), r.routing(t.RouteSocket)
+	if relay := t.Relay; relay != nil {
+		t.Relay = func(server string) string {
+			r.with(func() { r.opened++ })
+			return relay(server)
+		}
+	}
 	t.Change = func(c tracer.Change) {
 		r.with(func() {
 			conn := r.connection(c.Connection)
@@ -87,9 +95,20 @@ func (r *recorder) attach(t *tracer.Options) {
 func (r *recorder) connection(name string) *connection {
 	i := slices.IndexFunc(r.connections, func(c *connection) bool { return c.name == name })
 	if i < 0 {
-		i, r.connections = len(r.connections), append(r.connections, &connection{name: name})
+		i, r.connections = len(r.connections), append(r.connections, &connection{name: name, opened: r.opened})
 	}
 	return r.connections[i]
+}
+
+// usesInTurn reports whether the command has used each connection before it has opened the next. Only then can a hand-over
+// tell which one is that of the conversation.
+func (r *recorder) usesInTurn() bool {
+	for i, c := range r.connections {
+		if c.opened > i+1 {
+			return false
+		}
+	}
+	return true
 }
 
 // routing notes each connection, because one to a broker or a mock causes no change.
@@ -122,7 +141,7 @@ func (r *recorder) expect(only *string, value string) {
 func (r *recorder) take() (_ *take, replayable bool) {
 	t := &take{server: r.server, target: r.target, began: r.began, lasted: r.Now().Sub(r.began), files: r.files}
 	working := slices.DeleteFunc(slices.Clone(r.connections), (*connection).isIdle)
-	if len(working) != 1 {
+	if len(working) != 1 || !r.usesInTurn() {
 		return nil, false
 	}
 	t.requests, t.answers, t.idleBefore = split(working[0].sent), split(working[0].received), slices.Index(r.connections, working[0])

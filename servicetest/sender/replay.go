@@ -31,7 +31,7 @@ func openReplay(ctx context.Context, c Replayable, e evidence) (*replay, error) 
 // play stops at the first answer that no take has had, because only the command knows what follows from it.
 func (r *replay) play(ctx context.Context) (whole bool, _ error) {
 	model := r.evidence.first
-	r.values = model.values.renewed(ctx, r.command.Now, model.lasted, r.evidence.kept)
+	r.values = model.values.renewed(ctx, r.command.Now, model.lasted)
 	renew := model.values.translation(r.values)
 	for _, request := range model.requests {
 		request = renew.Replace(request)

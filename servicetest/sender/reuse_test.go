@@ -147,7 +147,7 @@ redis("SET", job, struct.pack(">d", int(now * 1000)))`
 
 func TestAReplayRenewsWhatTheKernelHasGivenToTheCommand(t *testing.T) {
 	const code = `pid, name = os.getpid(), lambda text: uuid.uuid3(uuid.NAMESPACE_OID, text)
-redis("RPUSH", "jobs", os.urandom(12).hex(), "gen%d@host" % pid, name(str(pid)), name("order-1"))
+redis("RPUSH", "jobs", os.urandom(12).hex(), "gen%d@host" % pid, "\"reply_to\":\"%s\"" % name(str(pid)), name("order-1"))
 other = socket.create_connection(("127.0.0.1", 6379)); other.send(b"*2\r\n$9\r\nSUBSCRIBE\r\n$6\r\nresult\r\n")`
 	w := openWorld(t)
 	w.send(code)
@@ -170,7 +170,8 @@ func TestACommandThatDoesMoreAlwaysRuns(t *testing.T) {
 		"an expiry":           `redis("SET", "job", time.time() + 3600)`,
 		"a signature":         `now = str(time.time()); redis("SET", now, hashlib.md5(now.encode()).hexdigest())`,
 		"a digest of an ID":   `job = os.urandom(12); redis("SET", job.hex(), hashlib.md5(job).hexdigest())`,
-		"a UUID of the time":  `redis("SET", "job", uuid.uuid3(uuid.NAMESPACE_OID, str(time.time())))`,
+		"a UUID of the job":   `job = uuid.uuid4(); redis("RPUSH", "jobs", os.getpid(), job, uuid.uuid3(job, "check")); redis("DEL", "jobs")`,
+		"connections at once": `s = socket.create_connection(("127.0.0.1", 6379)); s.send(b"*1\r\n$4\r\nPING\r\n"); s.recv(9); redis("SET", "job", 1)`,
 		"a UUID that repeats": `redis("SET", "job", uuid.UUID(int=7, version=4))`,
 		"a UUID from a list":  `redis("SET", "job", open("customers").read().split()[int(time.time()) // 61 % 50])`,
 		"a file":              `redis("SET", "job", 1); open("sent", "a").write("job")`,

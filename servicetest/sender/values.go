@@ -50,7 +50,7 @@ func (vs values) without(texts []string) values {
 
 // pattern replaces each ID in a message by its number, and each time by its form.
 func (vs values) pattern(message string) string {
-	names, ids := map[string]string{}, vs.ids(randomUUID, randomBytes, processID, derivedUUID)
+	names, ids := map[string]string{}, vs.ids(randomUUID, randomBytes, processID, replyAddress)
 	for _, v := range vs {
 		if v.reading == nil {
 			names[v.text] = fmt.Sprintf("\x00{ID %d}", slices.Index(ids, v.text))
@@ -61,15 +61,12 @@ func (vs values) pattern(message string) string {
 	return bulkLength().ReplaceAllLiteralString(replacer(names).Replace(message), "$")
 }
 
-// renewed returns the values that a run would have now, except for some IDs that are kept. The runs of a command are apart
-// by the time that each has lasted, so a program may rely on their times being different. renewed therefore lets the clock
-// tick first.
-func (vs values) renewed(ctx context.Context, now func() time.Time, lasted time.Duration, kept []string) values {
+// renewed returns the values that a run would have now. The runs of a command are apart by the time that each has
+// lasted, so a program may rely on their times being different. renewed therefore lets the clock tick first.
+func (vs values) renewed(ctx context.Context, now func() time.Time, lasted time.Duration) values {
 	texts := map[string]string{}
 	for _, v := range vs {
-		if slices.Contains(kept, v.text) {
-			texts[v.text] = v.text
-		} else if v.reading == nil {
+		if v.reading == nil {
 			texts[v.text] = v.another()
 		}
 	}

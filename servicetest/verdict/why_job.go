@@ -43,7 +43,7 @@ func (v *view) whyJobLost(m *history.Message) *diagnosis {
 		return neverReturned.detailed("no worker has read it, although later jobs have arrived; mqlab waited for " + waited)
 	}
 	if isStillHeld := v.isBaseline() && v.seesAck() && !m.Work.Orphaned; isStillHeld {
-		return hangs.saying("the running worker has fetched it beside other jobs, and has neither finished nor acknowledged it within %s").detailed(waited)
+		return hangs.saying("the running worker has fetched it, and has neither finished nor acknowledged it within %s").detailed(waited)
 	}
 	c := neverReturned
 	if v.mayBeGivenUp(t, m) {

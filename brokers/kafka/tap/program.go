@@ -18,7 +18,7 @@ func Protocol() wire.Protocol {
 		members: map[string]*member{}, transactions: map[producer]effect{}, batches: map[batch]bool{}}
 	return wire.Protocol{Port: 9092, OftenSecure: []int{9093, 9094, 9096, 9098}, Greets: greets, Bare: true, Names: []string{"KAFKA", "BOOTSTRAP", "BROKER"},
 		Schemes: []string{"kafka", "kafka+ssl", "plaintext", "ssl", "sasl_plaintext", "sasl_ssl"},
-		Offsets: &p.offsets, Bury: p.bury, HideCommits: p.hideCommits, Coordinated: true, ChecksTime: true, Polls: polls,
+		Offsets: &p.offsets, Bury: p.bury, HideCommits: p.hideCommits, Coordinated: true, ChecksTime: true, HoldsGroupsBack: true, Polls: polls,
 		Tap: func(w wire.Watcher, broker *url.URL, way wire.Through) wire.Tap {
 			return &tap{program: p, watch: w, broker: broker, way: way, asked: map[int32]question{},
 				announced: map[string]bool{}, unannounced: map[string]bool{}}

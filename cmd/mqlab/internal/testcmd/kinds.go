@@ -56,7 +56,7 @@ func (l *learner) takeKinds(d brokers.Driver, r searchResult) error {
 	}
 	switch {
 	case len(all) > mostKinds:
-		return exit.Usagef("the messages take %d different paths, and the limit is %d; choose some with --queue or --topic", len(all), mostKinds)
+		return exit.Usagef("the messages take %d different paths, and the limit is %d; send fewer kinds, or choose some with --queue or --topic", len(all), mostKinds)
 	case len(all) == 0 && f.messagesFrom != "":
 		return exit.Usagef("the program has got none of the %d message(s) of --messages-from; it reads %s", len(s.Samples), strings.Join(namesOf(s.Subscriptions), ", "))
 	case len(all) == 0 && f.queue+f.topic != "" && !f.lacksGroup(): // the test says what is wrong with the samples
@@ -140,7 +140,7 @@ func (f *testFlags) readersOf(s discover.Survey, k discover.Kind) (working, idle
 	wanted := wire.Subscription{To: cmp.Or(f.queue+f.topic, k.From[0]), By: f.group}
 	for _, sub := range s.Subscriptions {
 		switch {
-		case sub.To != wanted.To, wanted.By != "", scenario.MatchesAny(f.Exclude, history.InGroup(sub.To, sub.By)) && sub.By != "":
+		case sub.To != wanted.To, wanted.By != "":
 		case s.IsIdle(k, sub.By):
 			idle = append(idle, sub)
 		default:
