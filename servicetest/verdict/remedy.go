@@ -57,10 +57,7 @@ func (r remedy) fit(a advice) string {
 	case closeGap:
 		return r.againstGap()
 	case finishAndAck:
-		if gap := r.againstGap(); gap != "" {
-			return gap + "; then " + a.usual
-		}
-		return "" // the ack alone would lose the rest of the work
+		return r.againstGapThen(a.usual)
 	case changeOnce:
 		if r.trial.SideBySide() {
 			return r.againstRace()
@@ -162,6 +159,14 @@ func (r remedy) againstGap() string {
 		return ""
 	}
 	return r.joining(done[0], missing)
+}
+
+// againstGapThen adds a further advice, which alone would lose the rest of the work.
+func (r remedy) againstGapThen(further string) string {
+	if gap := r.againstGap(); gap != "" {
+		return gap + "; then " + further
+	}
+	return ""
 }
 
 // joining says how the missing steps can be tied to the first step, by which the program knows a message.
