@@ -1,4 +1,4 @@
-"""A JetStream consumer with a lease of a second, and a thread for each job. "short_lease.py ORDER" publishes an order."""
+"""A JetStream consumer with a lease of 1 s, and a thread for each job. "short_lease.py ORDER" publishes an order."""
 
 import asyncio
 import sys

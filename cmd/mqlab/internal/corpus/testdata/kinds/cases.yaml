@@ -32,8 +32,8 @@ cases:
     run: BUG=1 rabbitmq --queue created --message '{"id":"product-{n}","price":100}' --exclude updated -- python products.py
   second-group-has-nothing-to-do:
     why: Two groups read one topic. The second books a refund again, but all messages are payments.
-    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'two_groups.py:33'}
-    run: kafka --messages-from 'python two_groups.py demo' -- python two_groups.py
+    truth: {verdict: NOT SAFE, hazard: crash, cause: redone, line: 'idle_group.py:33'}
+    run: kafka --messages-from 'python idle_group.py demo' -- python idle_group.py
   life-cycle-leaves-nothing:
     why: The same deletion, as the end of a life cycle.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'products.py:29'}

@@ -1,4 +1,4 @@
-"""Books payments in one group, and refunds without a key in another. With the argument "demo", publishes only payments."""
+"""Books payments in one group, and refunds without a key in another. "idle_group.py demo" publishes payments."""
 
 import json
 import os
@@ -31,7 +31,7 @@ def consume(kind: str) -> None:
         if event.get("kind") == kind:
             with db:
                 db.execute(f"INSERT OR IGNORE INTO {kind} VALUES (?)", [event["id"]])
-        consumer.commit(record, asynchronous=False)
+        consumer.commit(message=record, asynchronous=False)
 
 
 if sys.argv[1:] == ["demo"]:
