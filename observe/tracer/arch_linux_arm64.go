@@ -65,3 +65,8 @@ func (c *call) prepareReturn(top, address uint64) { c.regs.Sp, c.regs.Regs[30] =
 
 // rewind moves the registers back to the instruction of the call.
 func (c *call) rewind() { c.regs.Pc -= uint64(len(callInstruction)) }
+
+// There are no forks here; see Images.
+func aliasRules() []unix.SockFilter { return nil }
+func (*loop) renames(*call) bool    { return false }
+func (*loop) records(int) bool      { return false }

@@ -60,13 +60,6 @@ func roleIn(v confine.View) entry.Role {
 	return entry.Role{Assumed: true, Root: root, Dir: v.Dir, UID: a.UID, GID: a.GID, Groups: a.Groups, Dropped: a.Dropped}
 }
 
-func (o *Options) view() confine.View {
-	if o.Rules == nil {
-		return confine.View{}
-	}
-	return o.Rules.View
-}
-
 // confines applies Options.Rules to a call, and reports whether the call needs nothing more.
 func (l *loop) confines(c *call) bool {
 	rules := l.options.Rules

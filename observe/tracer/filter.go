@@ -60,6 +60,9 @@ func filter(o Options) []unix.SockFilter {
 		// Without io_uring every runtime falls back to calls that can be traced.
 		unless(unix.BPF_JEQ, unix.SYS_IO_URING_SETUP, 1), give(missing),
 	}
+	if o.recording != nil {
+		f = append(f, aliasRules()...)
+	}
 	if o.Clock != nil {
 		f = append(f, clockRules()...)
 	}

@@ -34,6 +34,7 @@ type loop struct {
 	addresses     map[int]uint64     // of each confined thread whose latest call is a connect()
 	alarms        map[int]alarm      // by process
 	checkpoints   map[string]bool    // the SQLite databases whose checkpoint lock the program holds
+	aliases       map[int]int        // the first threads of a fork, by their IDs in the image
 	visitors      sync.WaitGroup
 	turns         turns
 	unprotectable bool // the program has a shared mapping that mprotect can make writable
@@ -82,7 +83,7 @@ func (l *loop) run() {
 			break
 		}
 		l.handle(thread, status)
-		if stops%catchUpEvery == 0 {
+		if stops%catchUpEvery == 0 && l.options.recording == nil { // a freeze waits for each thread itself
 			l.catchUp()
 		}
 	}
@@ -182,7 +183,9 @@ func (l *loop) handle(thread int, status unix.WaitStatus) {
 		l.noteBirth(thread)
 		l.resume(thread, 0)
 	case sig == unix.SIGTRAP|0x80:
-		l.returned(thread)
+		if !l.records(thread) {
+			l.returned(thread)
+		}
 	case sig == unix.SIGSEGV && l.trapped(thread):
 	case l.repeatsAlarm(thread, sig):
 		l.paused(thread)
@@ -196,7 +199,7 @@ func (l *loop) handle(thread int, status unix.WaitStatus) {
 
 // resume fails only if the thread was killed. The loop then sees the thread's end.
 func (l *loop) resume(thread int, sig syscall.Signal) {
-	if l.after[thread] != nil {
+	if l.after[thread] != nil || l.options.recording != nil {
 		_ = unix.PtraceSyscall(thread, int(sig))
 		return
 	}
@@ -311,6 +314,7 @@ func (l *loop) call(thread int) {
 	delete(l.addresses, thread)
 	switch {
 	case l.timed(c):
+	case l.renames(c):
 	case l.setsAlarm(c):
 	case l.revisits(c):
 		return

@@ -15,6 +15,7 @@ import (
 // timekeeper is the part of a loop that keeps the program on Options.Clock.
 type timekeeper struct {
 	ahead   lead
+	bias    time.Duration         // hides the pause of an image from the monotonic clock of its fork
 	unwoken time.Duration         // the part of ahead that the sleeping threads have missed
 	naps    map[int]int           // how often each thread had gone to sleep before the latest skip
 	dials   map[int]*dial         // by process; a process without a dial runs in real time
@@ -41,13 +42,16 @@ func (l *loop) board() (leave func()) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.programs, l.ahead = append(c.programs, l), c.ahead
+	c.programs, l.ahead = append(c.programs, l), l.leadOn(c.ahead)
 	return func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.programs = slices.DeleteFunc(c.programs, func(p passenger) bool { return p == l })
 	}
 }
+
+// leadOn returns the program's lead on a clock with some lead.
+func (l *loop) leadOn(c lead) lead { return lead{c.wall, c.monotonic + l.bias} }
 
 // errand runs f on the loop's thread and waits for f, unless the program ends.
 func (l *loop) errand(f func()) {
@@ -72,7 +76,7 @@ func (l *loop) errand(f func()) {
 
 func (l *loop) advance() {
 	l.errand(func() {
-		ahead := l.options.Clock.lead()
+		ahead := l.leadOn(l.options.Clock.lead())
 		step := lead{ahead.of(unix.CLOCK_REALTIME) - l.ahead.of(unix.CLOCK_REALTIME), ahead.monotonic - l.ahead.monotonic}
 		l.unwoken, l.ahead = l.unwoken+step.monotonic, ahead
 		l.naps = map[int]int{}

@@ -104,6 +104,9 @@ func (l *loop) start(path string) error {
 	defer null.Close()
 	out := cmp.Or(l.options.Output, null)
 	attributes := &os.ProcAttr{Env: l.options.Env, Files: []*os.File{null, out, cmp.Or(l.options.Errors, out), there}, Sys: &syscall.SysProcAttr{Setpgid: true}}
+	if l.options.recording != nil && os.Geteuid() != 0 { // each fork changes its root, and then drops the capability
+		attributes.Sys.AmbientCaps = []uintptr{unix.CAP_SYS_CHROOT}
+	}
 	child, err := os.StartProcess("/proc/self/exe", append([]string{entry.Name, path}, l.options.Command...), enterView(attributes, l.options.view()))
 	if err != nil {
 		here.Close()

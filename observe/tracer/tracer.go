@@ -87,6 +87,15 @@ type Options struct {
 	Dormant func(name, title string) bool
 	// Rules confine the program to a sandbox, and may be nil. They require a Route or a Clock.
 	Rules *confine.Rules
+
+	recording *recording // is set if the program is to become an image
+}
+
+func (o *Options) view() confine.View {
+	if o.Rules == nil {
+		return confine.View{}
+	}
+	return o.Rules.View
 }
 
 // Lock says what becomes of the write lock of a SQLite database.
