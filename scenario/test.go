@@ -43,7 +43,7 @@ type Test struct {
 	Copies        []string         `json:"copies,omitempty" jsonschema:"the URLs of databases to copy into the sandbox, each with a login"`
 	Wait          source.Duration  `json:"wait,omitempty" jsonschema:"how long the program gets to settle; default 10m, and for a missing job 24h, or 2m in real time"`
 	RealTime      bool             `json:"real-time,omitempty" jsonschema:"never skip time"`
-	NoQuickStart  bool             `json:"no-quick-start,omitempty" jsonschema:"give the JVM no quick-start flags, and keep no compiled code between starts"`
+	NoQuickStart  bool             `json:"no-quick-start,omitempty" jsonschema:"fork no start, give the JVM no quick-start flags, and keep no compiled code"`
 	Disposable    bool             `json:"disposable,omitempty" jsonschema:"the servers of reach, and a Kafka at a URL, exist only for the test"`
 	Setup         string           `json:"setup,omitempty" jsonschema:"a command that runs once, when the servers are up"`
 	Partitions    int              `json:"partitions,omitempty" jsonschema:"how many partitions or queues a new topic of Kafka or RocketMQ gets; default 1; mqlab test uses 3"`

@@ -60,7 +60,7 @@ func (t *Test) experiment(ctx context.Context, box *sandbox.Sandbox, pool *broke
 		Scenario: &t.Lab.Scenario, First: first,
 		Failed: t.Failed, Budget: experiment.NewBudget(timing.System{}, t.Setup.Choice.Budget, time.Since(t.Began)),
 		Filter: func() judge.Filter { return shared.Filter(hide) }, Withhold: t.topology.Withhold, Progress: t.Progress,
-		SlowBrokers: pool.isSlow(),
+		SlowBrokers: pool.isSlow(), QuickStart: !t.Lab.Scenario.Test.NoQuickStart,
 	}
 	if t.Recording != nil {
 		x.Archive = judge.NewArchive()

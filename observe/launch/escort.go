@@ -30,7 +30,7 @@ func (f *Fence) Escort(t tracer.Options, run func(tracer.Options) (refusal, err 
 	for {
 		learned := l.Learned()
 		var err error
-		t.Command, t.Env, err = l.trusting(command, env)
+		t.Command, t.Env, err = l.trusting(&l.trust, command, env)
 		if err != nil {
 			return err
 		}

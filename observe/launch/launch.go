@@ -93,19 +93,20 @@ type Launcher struct {
 	// Missed gets the requests for which a mock has no answer. It may be nil.
 	Missed func(mock.Miss)
 
-	trust  trust
-	bound  ports
-	mocked []*mocked
-	book   mock.Book
-	dir    string
-	output sync.WaitGroup
+	variables []string // the argument of Open
+	trust     trust
+	bound     ports
+	mocked    []*mocked
+	book      mock.Book
+	dir       string
+	output    sync.WaitGroup
 }
 
 var checkTracer = sync.OnceValue(tracer.Check)
 
 // Open opens the proxy. env holds additional variables for the programs.
 func Open(ctx context.Context, p wire.Protocol, broker *url.URL, w wire.Watcher, env []string) (_ *Launcher, err error) {
-	l := &Launcher{Untraced: checkTracer()}
+	l := &Launcher{Untraced: checkTracer(), variables: env}
 	if l.dir, err = syscall.Getwd(); err != nil { // without symbolic links, like the tracer's paths
 		return nil, fmt.Errorf("find the working directory: %w", err)
 	}
@@ -191,6 +192,8 @@ type Options struct {
 	Listen func(asked, port uint16)
 	// Stacks learns the source lines of each write, which can change the program's behaviour. It may be nil.
 	Stacks *Stacks
+	// Fork requires a sandbox, and cannot be combined with Stacks.
+	Fork Fork
 	// Adjust has the last word on the options of a traced program. It may be nil.
 	Adjust func(*tracer.Options)
 }
@@ -229,7 +232,7 @@ func (l *Launcher) Start(ctx context.Context, o Options) (Process, error) {
 }
 
 func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *instance) (Process, error) {
-	command, env, err := l.trusting(replaced(o.Command, l.protocol.Whereabouts(l.Port())), unique(slices.Concat(l.Environment.Variables, o.Env)))
+	command, env, err := l.invocation(o)
 	if err != nil {
 		return nil, err
 	}
@@ -276,7 +279,7 @@ func (l *Launcher) start(ctx context.Context, o Options, output *os.File, i *ins
 	if o.Adjust != nil {
 		o.Adjust(&t)
 	}
-	p, err := tracer.Start(t)
+	p, err := o.Fork.start(ctx, t)
 	if err != nil {
 		return nil, err
 	}

@@ -163,7 +163,7 @@ func (s inSandbox) guide(ctx context.Context, t *tracer.Options) (done func()) {
 	i, bound := l.newInstance(ctx, Options{}), t.Bound
 	// Without the CA file or a mock, the command is confined all the same, and reports its own error.
 	if escorted := t.Route != nil; !escorted {
-		if command, env, err := l.trusting(t.Command, t.Env); err == nil {
+		if command, env, err := l.trusting(&l.trust, t.Command, t.Env); err == nil {
 			t.Command, t.Env = command, env
 		}
 	}

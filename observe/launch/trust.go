@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -68,12 +69,15 @@ func (l *Launcher) Provides(path string) bool {
 	return l.trust.dir != "" && filepath.Base(filepath.Dir(path)) == filepath.Base(l.trust.dir) // a random name, whatever links lead there
 }
 
-// trusting returns the command and the environment with which a program trusts mqlab's certificates.
-func (l *Launcher) trusting(command, env []string) (_, _ []string, err error) {
-	if err := l.Fence.site().shareAuthority(&l.trust); err != nil {
+// trusting returns the command and the environment with which a program trusts mqlab's certificates. They name the files
+// of the launcher's own trust, or of another in the same sandbox.
+func (l *Launcher) trusting(files *trust, command, env []string) (_, _ []string, err error) {
+	site := l.Fence.site()
+	if err := cmp.Or(site.shareAuthority(&l.trust), site.shareAuthority(files)); err != nil {
 		return nil, nil, err
 	}
-	return l.trust.apply(command, env)
+	l.trust.asked.Store(false)
+	return files.apply(command, env)
 }
 
 // establish makes every start trust the authority.
@@ -108,7 +112,6 @@ func (t *trust) create() (err error) {
 func (t *trust) apply(command, env []string) (_, _ []string, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.asked.Store(false)
 	if t.authority == nil && !mentions(slices.Concat(command, env), caFile, trustStore) {
 		return command, env, nil
 	}

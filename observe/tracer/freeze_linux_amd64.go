@@ -2,7 +2,6 @@ package tracer
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,15 +49,21 @@ const headroom = 24 * time.Hour
 
 // freeze runs a start up to its first contact, or until it looks at an input that is known to change.
 func freeze(ctx context.Context, o Options, rules ImageRules, changing []image.Input) (*frozen, error) {
-	path, noProgram := o.Rules.LookPath(o.Command[0])
-	root, noRoot := os.Open(o.view().Root)
-	defer root.Close()
-	printed, output, noPipe := os.Pipe()
-	defer printed.Close()
-	defer output.Close()
-	if err := cmp.Or(noProgram, noRoot, noPipe); err != nil {
+	path, err := o.Rules.LookPath(o.Command[0])
+	if err != nil {
 		return nil, err
 	}
+	root, err := os.Open(o.view().Root)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	printed, output, err := os.Pipe()
+	if err != nil {
+		return nil, err
+	}
+	defer printed.Close()
+	defer output.Close()
 	r := newRecording(o, rules, image.Root{File: root})
 	r.changing = changing
 	r.output, _ = os.Readlink(fmt.Sprintf("/proc/self/fd/%d", output.Fd())) // otherwise the pipe is copied like any other
@@ -169,7 +174,7 @@ func (l *loop) freeze(r *recording, caller int) (err error) {
 // serve spawns the forks, until the last one of a retired image has ended.
 func (f *frozen) serve() {
 	unused := make(chan struct{})
-	go func() {
+	go func() { // the loop below ends with it
 		<-f.retired
 		f.users.Wait()
 		close(unused)

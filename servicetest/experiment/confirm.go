@@ -18,7 +18,7 @@ import (
 const repetitions = 3
 
 // confirm repeats a fault whose failure counts, unless another fault has confirmed the same defect. A program that has
-// used up its whole patience has had its chance.
+// used up its whole patience has had its chance, unless it may have been a fork.
 func (r *runner) confirm(ctx context.Context, l link) (*trial, error) {
 	t, e, pace := r.test, l.entry, l.entry.pace
 	first, err := r.firstTry(ctx, l)
@@ -28,7 +28,8 @@ func (r *runner) confirm(ctx context.Context, l link) (*trial, error) {
 	if pace == wait.Small && !first.Trial.Struck() {
 		t.paces.passOn(e.fault)
 	}
-	if !first.Result.Fails() || waitedOut(first, run.Patience(t.Scenario)) || r.isConfirmed(first) {
+	hadItsChance := !isForked(ctx) && waitedOut(first, run.Patience(t.Scenario))
+	if !first.Result.Fails() || hadItsChance || r.isConfirmed(first) {
 		return first, nil
 	}
 	r.suspect(e)
@@ -45,7 +46,7 @@ func (r *runner) repeat(ctx context.Context, e *entry, first *trial) (*trial, er
 	}
 	var again []*trial
 	for len(again) < repetitions {
-		next, err := r.try(ctx, e, pace)
+		next, err := r.try(withRealStarts(ctx), e, pace)
 		if r.test.isCutShort() { // the failure must not pass for a fault that was left out
 			first.Finding = r.test.judge.Unconfirmed(first.Finding)
 			return first, nil
@@ -67,6 +68,7 @@ func (r *runner) repeat(ctx context.Context, e *entry, first *trial) (*trial, er
 	if needsShortSkips(again) {
 		return again[0], nil
 	}
+	r.test.doubtForks(ctx)
 	first.Finding = r.test.judge.Sporadic(first.Finding)
 	return first, nil
 }

@@ -49,6 +49,8 @@ type Test struct {
 	Progress func(progress.Progress)
 	// SlowBrokers is set if each run waits for the start of a real broker.
 	SlowBrokers bool
+	// QuickStart allows forks.
+	QuickStart bool
 	// Archive gets all that the judge reads. It may be nil.
 	Archive *judge.Archive
 
@@ -155,11 +157,16 @@ func (t *Test) tryFaults(ctx context.Context) error {
 	var beside sync.WaitGroup
 	defer beside.Wait()
 	defer stop(nil)
+	if t.pool.forks == nil && t.mayFork() {
+		t.pool.forks = t.newForks()
+	}
 	t.prepareJudge()
 	if !t.known.Profile.Source.Jobs { // a worker has had enough starts before its first fault
 		beside.Go(func() { _, _ = t.references.play(ctx, t.judge.WatchedScript()) }) // the judge gets the result
 	}
 	known := t.known
+	forking := onceValues(func() (context.Context, error) { return t.withForks(ctx, known), nil })
+	beside.Go(func() { _, _ = forking() }) // the call below gets the result
 	slowTimers := onceValues(func() (run.SlowTimers, error) { return t.findSlowTimers(ctx, known) })
 	beside.Go(func() { _, _ = slowTimers() }) // the call below gets the error
 	err := t.keep(t.measure(ctx))
@@ -187,7 +194,8 @@ func (t *Test) tryFaults(ctx context.Context) error {
 	if t.known.Setup.Choice.Dry {
 		finish = t.foresee
 	}
-	return t.unlessBaseline(finish(ctx))
+	faults, _ := forking()
+	return t.unlessBaseline(finish(faults))
 }
 
 // unlessBaseline returns the error of the faults, or nil if a run without a fault has ended them with its finding.

@@ -32,7 +32,7 @@ func (t *Test) findLines(ctx context.Context, known run.Knowledge) {
 	}
 	if ctx.Err() == nil {
 		t.Progress(progress.Progress{Phase: progress.Locating})
-		find := task{perform: func(ctx context.Context, w run.World) (run.Recording, error) {
+		find := task{unforked: true, perform: func(ctx context.Context, w run.World) (run.Recording, error) {
 			return run.FindLines(ctx, w, known, &l.Lines)
 		}}
 		_, err := t.pool.perform(ctx, find)

@@ -21,6 +21,7 @@ import (
 type pool struct {
 	first    Sandbox
 	snapshot Snapshot
+	forks    *forks       // may be nil
 	worlds   int          // the initial number of worlds
 	free     chan Sandbox // nil stands for a world that is yet to be opened
 	urgent   chan Sandbox // takes a world past the runs that can wait; see task
@@ -69,15 +70,16 @@ func (p *pool) resize(worlds, most int) {
 
 // task is a run that needs a world.
 type task struct {
-	perform func(context.Context, run.World) (run.Recording, error)
-	later   time.Duration // than the snapshot
-	canWait bool          // no finding waits for the run, so references and repetitions go first
+	perform  func(context.Context, run.World) (run.Recording, error)
+	later    time.Duration // than the snapshot
+	unforked bool          // no start may be a fork
+	canWait  bool          // no finding waits for the run, so references and repetitions go first
 }
 
 // playing returns the task of a script.
 func playing(k run.Knowledge, s run.Script) task {
 	play := func(ctx context.Context, w run.World) (run.Recording, error) { return run.Run(ctx, w, k, s) }
-	return task{perform: play, later: s.Delay(k)}
+	return task{perform: play, later: s.Delay(k), unforked: s.Varied}
 }
 
 // perform gives a run a second chance if its first start fails. A test has hundreds of starts, and on a busy machine
@@ -112,7 +114,11 @@ func (p *pool) performOnce(ctx context.Context, t task) (run.Recording, error) {
 		p.served.Add(1)
 		defer p.served.Add(-1)
 	}
-	if w, err = p.restore(ctx, w, t.later); err != nil {
+	lead := p.forks.lead(ctx) // also for real starts, so that a varied reference has another time than the forks
+	if t.unforked || !p.forks.apply(ctx) {
+		ctx = withRealStarts(ctx)
+	}
+	if w, err = p.restore(ctx, w, lead+t.later); err != nil {
 		p.give(nil)
 		return run.Recording{}, err
 	}
@@ -221,6 +227,7 @@ func (p *pool) close() error {
 		closing.Go(func() { failures[i] = box.Close() })
 	}
 	closing.Wait()
+	p.forks.close()
 	if p.snapshot != nil {
 		failures = append(failures, p.snapshot.Close())
 	}

@@ -40,7 +40,13 @@ func (r *references) play(ctx context.Context, s run.Script) (run.Recording, err
 			e.Messages = slices.DeleteFunc(e.Messages, func(m run.Message) bool { return m.SeedOnly })
 		})
 	}
-	once, _ := r.played.LoadOrStore(s.Key(), onceValues(func() (run.Recording, error) {
+	key := s.Key()
+	if _, isReal := r.played.Load(key); !isReal && r.pool.forks.apply(ctx) { // a confirmation must not get such a reference
+		key += " forked"
+	} else {
+		ctx = withRealStarts(ctx)
+	}
+	once, _ := r.played.LoadOrStore(key, onceValues(func() (run.Recording, error) {
 		r.begun.Add(1)
 		r.report()
 		defer r.end()

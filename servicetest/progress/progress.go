@@ -33,6 +33,7 @@ type Progress struct {
 	Number      int           // of the fault or the step, from 1
 	Planned     int           // the number of faults or steps, as far as it is known
 	Left        time.Duration // an estimate; 0 if there is none
+	Verbose     bool          // only for a user who has asked for details
 	Finding     evidence.Finding
 	// Trial and Output are the evidence of the finding.
 	Trial  *history.Trial

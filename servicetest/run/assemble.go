@@ -74,7 +74,7 @@ func (r *running) addProgram() {
 	r.Ledger.Nudge, r.Ledger.Wake = r.Clock.AdvanceDeadlines, r.Loop.Wake
 	r.Supervisor = &instance.Supervisor{
 		Command: r.Test.Command, Group: r.Scenario.DestinationOf("").Readers(), Open: e.Open, Source: r.Source, Known: r.known.Starts,
-		Clock: r.Clock, Loop: r.Loop, Ledger: r.Ledger, Profile: r.Profile, Hide: r.Hide,
+		Clock: r.Clock, Loop: r.Loop, Ledger: r.Ledger, Profile: r.Profile, Hide: r.Hide, IsAtRest: r.isAtRest,
 	}
 }
 

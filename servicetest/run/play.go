@@ -255,7 +255,7 @@ func (r *running) skipTo(ctx context.Context, skipped time.Duration) (err error)
 }
 
 func (r *running) restart(ctx context.Context) error {
-	if err := r.skipTo(ctx, min(r.ahead, variedBy)); err != nil { // a timer then fires more often
+	if err := r.skipTo(ctx, min(r.ahead, VariedBy)); err != nil { // a timer then fires more often
 		return err
 	}
 	if err := r.Waiter.Retire(ctx); err != nil {

@@ -97,14 +97,14 @@ func (s Script) EditMessages(change func(*Message)) Script {
 // Key is the same for two references that play alike.
 func (s Script) Key() string { return fmt.Sprint(s) }
 
-// variedBy changes both the minute and the second, and is too short to outdate copied data.
-const variedBy = 71 * time.Second
+// VariedBy changes both the minute and the second, and is too short to outdate copied data.
+const VariedBy = 71 * time.Second
 
 // Delay returns how long after the snapshot a script must begin. A skip right after the restore would fire the timeouts
 // of a server that is still starting.
 func (s Script) Delay(k Knowledge) time.Duration {
 	if s.Varied && k.Profile.Clock.Skips {
-		return variedBy
+		return VariedBy
 	}
 	return 0
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mqlab/mqlab/observe/launch"
 	"github.com/mqlab/mqlab/observe/moment"
+	"github.com/mqlab/mqlab/observe/tracer"
 	"github.com/mqlab/mqlab/observe/wire"
 	"github.com/mqlab/mqlab/servicetest/history"
 	"github.com/mqlab/mqlab/servicetest/ledger"
@@ -49,6 +50,8 @@ type Supervisor struct {
 	Profile *history.Profile
 	Hide    output.Filter
 	Known   Knowledge
+	// IsAtRest reports whether the instances so far have left nothing for the next one to take up.
+	IsAtRest func(context.Context) bool
 
 	launcher  Launcher
 	latest    *ledger.Instance
@@ -141,9 +144,9 @@ func (s *Supervisor) Start(ctx context.Context) error {
 	}
 	s.connected = s.Connections()
 	i := &ledger.Instance{Relayed: s.relay != nil, Stacks: s.stacks}
-	w := s.Ledger.Watcher(i)
+	o := s.options(ctx, s.Ledger.Watcher(i))
 	err := ledger.Read(s.Ledger, func(r *ledger.Records) error { // the instance's first moment waits for the lock
-		process, err := s.launcher.Start(ctx, s.options(ctx, w))
+		process, err := s.launcher.Start(ctx, o)
 		if err != nil {
 			return err
 		}
@@ -166,6 +169,7 @@ func (s *Supervisor) options(ctx context.Context, w ledger.Watcher) launch.Optio
 		Relay:    s.relay,
 		Away:     w.Away,
 		Stacks:   s.stacks,
+		Fork:     s.fork(ctx),
 		Listen:   w.Listening,
 		Answered: w.Answered,
 		Reading:  w.Reading,
@@ -176,6 +180,21 @@ func (s *Supervisor) options(ctx context.Context, w ledger.Watcher) launch.Optio
 		o.Received = func(m moment.Moment, data []byte) { w.Received(ctx, m, data) }
 	}
 	return o
+}
+
+// fork says how the next instance may start. A fork remembers the seeds, the process ID and the time of an earlier start,
+// which could mislead it about the work of another instance. So a second instance and the successor of a crash are real.
+func (s *Supervisor) fork(ctx context.Context) launch.Fork {
+	f := launch.ForkOf(ctx)
+	if f.From == nil || s.latest == nil {
+		return f
+	}
+	retired := ledger.Read(s.Ledger, func(*ledger.Records) bool { return s.latest.Retiring && s.latest.Reaped })
+	if retired && s.other == nil && s.stacks == nil && s.IsAtRest(ctx) {
+		f.Age = tracer.Stale
+		return f
+	}
+	return launch.Fork{}
 }
 
 // StartSecond starts an instance beside the running one.

@@ -79,6 +79,14 @@ func statusOf(p progress.Progress) string {
 	return ""
 }
 
+func withoutDetails(show func(progress.Progress)) func(progress.Progress) {
+	return func(p progress.Progress) {
+		if !p.Verbose {
+			show(p)
+		}
+	}
+}
+
 // noteProgress prints the progress that is worth a line of its own.
 func (a *Tester) noteProgress(p progress.Progress) {
 	switch {

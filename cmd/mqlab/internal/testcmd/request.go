@@ -53,7 +53,7 @@ func (r *requestFlags) bindRequests(s *pflag.FlagSet) {
 	s.DurationVar(&r.wait, "wait", 0, "how long the program gets to settle (default: 10m of skipped time; for a missing job 24h, or 2m of real time)")
 	s.BoolVar(&r.realTime, "real-time", false, "never skip time")
 	s.BoolVar(&r.noQuickStart, "no-quick-start", false,
-		"give the JVM no quick-start flags, and keep no compiled code of the JVM, Python or Node between starts")
+		"fork no start from an earlier one, give the JVM no quick-start flags, and keep no compiled code between starts")
 	s.BoolVar(&r.disposable, "disposable", false,
 		"the servers of --reach exist only for the test, so do not protect their older data; also use an empty Kafka at the URL of --broker")
 	s.StringVar(&r.setup, "setup", "", "run `COMMAND` once, when the servers are up and before the program starts")

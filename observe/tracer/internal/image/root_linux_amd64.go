@@ -1,6 +1,7 @@
 package image
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"regexp"
@@ -29,7 +30,7 @@ func (r Root) open(path string, flags int) (int, error) {
 		if err == nil {
 			return own, nil
 		}
-		if mountsHaveChanged := err == unix.EAGAIN; !mountsHaveChanged && err != unix.EINTR { //nolint:errorlint // a bare number
+		if mountsHaveChanged := errors.Is(err, unix.EAGAIN); !mountsHaveChanged && !errors.Is(err, unix.EINTR) {
 			return -1, &os.PathError{Op: "open", Path: path, Err: err}
 		}
 	}

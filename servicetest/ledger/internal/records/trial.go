@@ -93,6 +93,11 @@ func (t *Trial) owns(m moment.Moment) bool {
 }
 
 // fed returns the messages of the latest attempt.
+// HasOpenWork reports whether a message of the trial is still owed, or was not done when the trial ended.
+func (t *Trial) HasOpenWork() bool {
+	return t.Unfinished || slices.ContainsFunc(t.Messages, (*Message).open)
+}
+
 func (t *Trial) fed() []*Message { return t.Messages[t.Fed:] }
 
 // lastMoment returns the end of the line, which is the place of a fault that has struck.
