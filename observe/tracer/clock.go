@@ -80,6 +80,19 @@ func (c *Clock) Close() {
 	c.closed = true
 }
 
+// forNewProgram returns the clock on which a program starts.
+func (c *Clock) forNewProgram() *Clock {
+	if c == nil {
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.closed {
+		return new(Clock)
+	}
+	return c
+}
+
 // Skip moves the wall clock and the monotonic clock of all programs by the whole seconds of d.
 func (c *Clock) Skip(d time.Duration) { c.Advance(d.Truncate(time.Second), d.Truncate(time.Second)) }
 

@@ -145,19 +145,6 @@ func (l *loop) serves() bool {
 	return l.options.Route == nil || l.options.Rules != nil && l.options.Rules.Server
 }
 
-// forNewProgram returns the clock on which a program starts.
-func (c *Clock) forNewProgram() *Clock {
-	if c == nil {
-		return nil
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.closed {
-		return new(Clock)
-	}
-	return c
-}
-
 // setClock puts a stopped process on the clock. The process has just loaded an executable, or was forked.
 func (l *loop) setClock(pid int, loaded bool) {
 	if l.options.Clock == nil || !loaded && !isClosed(l.loaded) {
