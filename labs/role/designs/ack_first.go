@@ -6,10 +6,10 @@ import "context"
 // loses the message, because the broker no longer has a copy.
 type AckFirst struct{ sequential }
 
-// Handle acknowledges, then claims and writes in one transaction.
+// Handle acknowledges, then commits the marker with the row.
 func (AckFirst) Handle(ctx context.Context, w *Work) error {
 	if err := w.Ack(ctx); err != nil {
 		return err
 	}
-	return w.claimAndInsert(ctx)
+	return w.commitMarkerAndRow(ctx)
 }

@@ -23,7 +23,17 @@ type AsyncPool struct {
 // NewAsyncPool returns an idle pool.
 func NewAsyncPool() *AsyncPool { return &AsyncPool{room: make(chan struct{}, poolSize)} }
 
-// Handle starts a worker, then acknowledges. The worker claims and writes atomically.
+// Drain waits for the workers and returns their fatal errors.
+func (p *AsyncPool) Drain(context.Context) error {
+	p.work.Wait()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	err := errors.Join(p.errs...)
+	p.errs = nil
+	return err
+}
+
+// Handle starts a worker, then acknowledges. The worker commits the marker with the row.
 func (p *AsyncPool) Handle(ctx context.Context, w *Work) error {
 	select {
 	case p.room <- struct{}{}:
@@ -32,7 +42,7 @@ func (p *AsyncPool) Handle(ctx context.Context, w *Work) error {
 	}
 	p.work.Go(func() {
 		defer func() { <-p.room }()
-		err := w.claimAndInsert(ctx)
+		err := w.commitMarkerAndRow(ctx)
 		if err != nil {
 			err = w.Blame(err)
 		}
@@ -43,14 +53,4 @@ func (p *AsyncPool) Handle(ctx context.Context, w *Work) error {
 		}
 	})
 	return w.Ack(ctx)
-}
-
-// Drain waits for the workers and returns their fatal errors.
-func (p *AsyncPool) Drain(context.Context) error {
-	p.work.Wait()
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	err := errors.Join(p.errs...)
-	p.errs = nil
-	return err
 }

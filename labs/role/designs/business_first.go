@@ -11,16 +11,16 @@ import (
 // redelivery finds no marker.
 type BusinessFirst struct{ sequential }
 
-// Handle writes and claims in separate transactions, then acknowledges.
+// Handle looks for the marker, commits the row, then commits the marker, then acknowledges.
 func (BusinessFirst) Handle(ctx context.Context, w *Work) error {
 	claimed, err := w.Store.Claimed(ctx, w.Key)
 	if err != nil {
 		return err
 	}
 	if claimed {
-		return w.skipped(ctx)
+		return w.skipAndAck(ctx)
 	}
-	if err := w.insert(ctx); err != nil {
+	if err := w.commitRow(ctx); err != nil {
 		return err
 	}
 	if err := w.Store.InTx(ctx, func(tx Tx) error { return tx.Claim(ctx, w.Key) }); err != nil {

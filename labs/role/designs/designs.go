@@ -135,8 +135,8 @@ func (w *Work) Ack(ctx context.Context) error {
 	return w.Reach(ctx, gate.AfterAck)
 }
 
-// affect calls the sink between its two checkpoints.
-func (w *Work) affect(ctx context.Context) error {
+// callService calls the sink between its two checkpoints.
+func (w *Work) callService(ctx context.Context) error {
 	if err := w.Reach(ctx, gate.BeforeEffect); err != nil {
 		return err
 	}
@@ -146,22 +146,9 @@ func (w *Work) affect(ctx context.Context) error {
 	return w.Reach(ctx, gate.AfterEffect)
 }
 
-// insert writes the business row in a transaction of its own.
-func (w *Work) insert(ctx context.Context) error {
+// commitRow writes the business row in a transaction of its own.
+func (w *Work) commitRow(ctx context.Context) error {
 	return w.commit(ctx, func(tx Tx) error { return tx.Insert(ctx, w.Order, w.MessageID) })
-}
-
-// claimAndInsert writes marker and business row in one transaction.
-func (w *Work) claimAndInsert(ctx context.Context) error {
-	return w.commit(ctx, func(tx Tx) error {
-		if err := tx.Claim(ctx, w.Key); err != nil {
-			return err
-		}
-		if err := w.Reach(ctx, gate.AfterClaim); err != nil {
-			return err
-		}
-		return tx.Insert(ctx, w.Order, w.MessageID)
-	})
 }
 
 // commit runs work in a transaction. On ErrDuplicate, commit rolls back, logs the duplicate
@@ -184,8 +171,8 @@ func (w *Work) commit(ctx context.Context, work func(Tx) error) error {
 	return w.Reach(ctx, gate.AfterCommit)
 }
 
-// skipped logs and acknowledges a duplicate.
-func (w *Work) skipped(ctx context.Context) error {
+// skipAndAck logs and acknowledges a duplicate.
+func (w *Work) skipAndAck(ctx context.Context) error {
 	w.Log("duplicate_skipped")
 	return w.Ack(ctx)
 }

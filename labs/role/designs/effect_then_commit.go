@@ -7,20 +7,19 @@ import "context"
 // sink recognises the idempotency key.
 type EffectThenCommit struct{ sequential }
 
-// Handle skips a claimed message. Otherwise Handle performs the side effect, claims and writes
-// atomically, then acknowledges.
+// Handle looks for the marker, calls the service, commits the marker with the row, then acknowledges.
 func (EffectThenCommit) Handle(ctx context.Context, w *Work) error {
 	claimed, err := w.Store.Claimed(ctx, w.Key)
 	if err != nil {
 		return err
 	}
 	if claimed {
-		return w.skipped(ctx)
+		return w.skipAndAck(ctx)
 	}
-	if err := w.affect(ctx); err != nil {
+	if err := w.callService(ctx); err != nil {
 		return err
 	}
-	if err := w.claimAndInsert(ctx); err != nil {
+	if err := w.commitMarkerAndRow(ctx); err != nil {
 		return err
 	}
 	return w.Ack(ctx)

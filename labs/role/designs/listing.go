@@ -19,8 +19,8 @@ import (
 //go:embed *.go
 var sources embed.FS
 
-// ListingOf returns the source of a design's Handle. The lines come from the stacks of a rehearsal, so they cannot
-// drift from the code.
+// ListingOf returns a design's file from the comment of Handle on. The lines come from the stacks of a rehearsal, so
+// they cannot drift from the code.
 func ListingOf(name string) (scenario.Listing, error) {
 	l := scenario.Listing{File: strings.ReplaceAll(name, "-", "_") + ".go"}
 	d, err := New(name)
@@ -31,12 +31,16 @@ func ListingOf(name string) (scenario.Listing, error) {
 	if err != nil {
 		return l, fmt.Errorf("read the source of %s: %w", name, err)
 	}
-	lines := strings.Split(string(text), "\n")
-	first := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, ") Handle(") })
-	l.First, l.Lines = first+1, lines[first:first+slices.Index(lines[first:], "}")+1]
+	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
+	numberOf := func(part string) int {
+		return 1 + slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, part) })
+	}
+	l.First = numberOf("// Handle ")
+	l.Lines = lines[l.First-1:]
+	entry := numberOf(") Handle(")
 	fresh, known, begun := &rehearsal{}, &rehearsal{known: true}, &rehearsal{known: true, begun: true}
 	for _, r := range []*rehearsal{fresh, known, begun} {
-		r.file, r.lines = l.File, map[string]int{"received": l.First, string(gate.AfterDelivery): l.First}
+		r.file, r.lines = l.File, map[string]int{"received": entry, string(gate.AfterDelivery): entry}
 		if err := r.play(d); err != nil {
 			return l, fmt.Errorf("rehearse the design %s: %w", name, err)
 		}

@@ -16,8 +16,21 @@ func TestEveryCheckpointHasItsLine(t *testing.T) {
 		}
 		for _, cp := range d.First {
 			if n := l.New[string(cp)]; n < l.First || n >= l.First+len(l.Lines) {
-				t.Errorf("%s: %s is at line %d, outside Handle", name, cp, n)
+				t.Errorf("%s: %s is at line %d, outside the listing", name, cp, n)
 			}
+		}
+	}
+}
+
+func TestTheReferenceDesignShowsItsTransaction(t *testing.T) {
+	t.Parallel()
+	l, err := ListingOf("transactional-dedupe")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for word, want := range map[string]string{"received": ") Handle(", "after-claim": "gate.AfterClaim", "business_committed": "w.commit(", "before-ack": "w.Ack("} {
+		if line := l.Lines[l.New[word]-l.First]; !strings.Contains(line, want) {
+			t.Errorf("%s is at %q, want %q", word, line, want)
 		}
 	}
 }
@@ -25,10 +38,10 @@ func TestEveryCheckpointHasItsLine(t *testing.T) {
 func TestADuplicateTakesAnotherLine(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ design, word, fresh, known string }{
-		{"split-transaction", "acknowledged", "return w.Ack", "return w.skipped"},
-		{"memory-dedupe", "before-ack", "return w.Ack", "return w.skipped"},
-		{"async-pool", "marker_committed", "w.claimAndInsert", "w.claimAndInsert"},
-		{"two-phase-claim", "acknowledged", "return w.Ack", "return w.skipped"},
+		{"split-transaction", "acknowledged", "return w.Ack", "return w.skipAndAck"},
+		{"memory-dedupe", "before-ack", "return w.Ack", "return w.skipAndAck"},
+		{"async-pool", "marker_committed", "w.commitMarkerAndRow", "w.commitMarkerAndRow"},
+		{"two-phase-claim", "acknowledged", "return w.Ack", "return w.skipAndAck"},
 	} {
 		l, err := ListingOf(c.design)
 		if err != nil {

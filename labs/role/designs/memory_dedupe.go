@@ -12,12 +12,12 @@ type MemoryDedupe struct {
 // NewMemoryDedupe returns a MemoryDedupe that has seen no keys.
 func NewMemoryDedupe() *MemoryDedupe { return &MemoryDedupe{seen: map[string]bool{}} }
 
-// Handle checks the map, writes, records the key, then acknowledges.
+// Handle looks into the map, commits the row, adds the key to the map, then acknowledges.
 func (m *MemoryDedupe) Handle(ctx context.Context, w *Work) error {
 	if m.seen[w.Key] {
-		return w.skipped(ctx)
+		return w.skipAndAck(ctx)
 	}
-	if err := w.insert(ctx); err != nil {
+	if err := w.commitRow(ctx); err != nil {
 		return err
 	}
 	m.seen[w.Key] = true

@@ -6,9 +6,9 @@ import "context"
 // acknowledgement leads to a second row.
 type NoDedupe struct{ sequential }
 
-// Handle writes, then acknowledges.
+// Handle commits the row, then acknowledges.
 func (NoDedupe) Handle(ctx context.Context, w *Work) error {
-	if err := w.insert(ctx); err != nil {
+	if err := w.commitRow(ctx); err != nil {
 		return err
 	}
 	return w.Ack(ctx)

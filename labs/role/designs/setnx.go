@@ -13,17 +13,17 @@ import (
 // handler deletes the marker.
 type SetNX struct{ sequential }
 
-// Handle claims in Redis, writes in a transaction, then acknowledges.
+// Handle sets the marker in Redis, commits the row, then acknowledges.
 func (SetNX) Handle(ctx context.Context, w *Work) error {
 	fresh, err := w.Markers.Set(ctx, w.Key)
 	if err != nil {
 		return err
 	}
 	if !fresh {
-		return w.skipped(ctx)
+		return w.skipAndAck(ctx)
 	}
 	if err = w.Reach(ctx, gate.AfterClaim); err == nil {
-		err = w.insert(ctx)
+		err = w.commitRow(ctx)
 	}
 	if err != nil && w.Forgets {
 		err = errors.Join(err, w.Markers.Delete(ctx, w.Key))

@@ -7,13 +7,13 @@ import "context"
 // nothing.
 type SkipRedelivered struct{ sequential }
 
-// Handle writes unless the message is a redelivery, then acknowledges.
+// Handle commits the row unless the message is a redelivery, then acknowledges.
 func (SkipRedelivered) Handle(ctx context.Context, w *Work) error {
 	if w.Redelivered {
 		w.Log("redelivered_skipped")
 		return w.Ack(ctx)
 	}
-	if err := w.insert(ctx); err != nil {
+	if err := w.commitRow(ctx); err != nil {
 		return err
 	}
 	return w.Ack(ctx)

@@ -11,19 +11,19 @@ import (
 // the two loses the message: the redelivery finds the marker and skips the unfinished work.
 type SplitTransaction struct{ sequential }
 
-// Handle claims and writes in separate transactions, then acknowledges.
+// Handle commits the marker, then commits the row, then acknowledges.
 func (SplitTransaction) Handle(ctx context.Context, w *Work) error {
 	err := w.Store.InTx(ctx, func(tx Tx) error { return tx.Claim(ctx, w.Key) })
 	switch {
 	case errors.Is(err, ErrDuplicate):
-		return w.skipped(ctx)
+		return w.skipAndAck(ctx)
 	case err != nil:
 		return err
 	}
 	if err := w.Reach(ctx, gate.AfterClaim); err != nil {
 		return err
 	}
-	if err := w.insert(ctx); err != nil {
+	if err := w.commitRow(ctx); err != nil {
 		return err
 	}
 	return w.Ack(ctx)

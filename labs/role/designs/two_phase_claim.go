@@ -25,7 +25,7 @@ func (TwoPhaseClaim) Handle(ctx context.Context, w *Work) error {
 			return err
 		}
 		if !begun {
-			return w.skipped(ctx)
+			return w.skipAndAck(ctx)
 		}
 		if affected, err = w.Sink.Affected(ctx); err != nil {
 			return err
@@ -38,7 +38,7 @@ func (TwoPhaseClaim) Handle(ctx context.Context, w *Work) error {
 		}
 	}
 	if !affected {
-		if err := w.affect(ctx); err != nil {
+		if err := w.callService(ctx); err != nil {
 			return err
 		}
 	}
