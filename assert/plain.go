@@ -120,8 +120,11 @@ func (j *judge) whyDuplicated(e Entry) string {
 			steps = append(steps, l.Step)
 		}
 	}
-	if len(steps) < 2 {
+	switch {
+	case len(steps) < 2:
 		return ""
+	case len(slices.Compact(slices.Clone(steps))) == 1:
+		return steps[0] + " wrote a row for each delivery"
 	}
 	return "its row was written by " + strings.Join(steps, " and again by ")
 }

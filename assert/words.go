@@ -2,7 +2,10 @@ package assert
 
 import (
 	"cmp"
+	"slices"
 	"strings"
+
+	"github.com/mqlab/mqlab/scenario"
 )
 
 // Word returns an outcome for people. The outcome's own text is that of JSON and JUnit.
@@ -29,7 +32,21 @@ func (e *Expected) Prediction() string {
 			return strings.ReplaceAll(balanceInWords(b.String()), ",", ", ")
 		}
 	}
+	if slices.ContainsFunc(e.Assertions, e.expectsRepair) {
+		return "lost, then repaired"
+	}
 	return "exactly once"
+}
+
+// expectsRepair reports whether an assertion counts on a reconcile step to send a message.
+func (e *Expected) expectsRepair(a Assertion) bool {
+	reconciles := func(name string) bool {
+		s, _ := e.lab.Scenario.Step(name)
+		return s.RoleName() == scenario.RoleReconcile
+	}
+	n, _ := a.Want.Value.(int64)
+	wantsSome := a.Measure == "count" && n > 0 && !a.Want.Not
+	return wantsSome && a.Where["status"] != "done" && slices.ContainsFunc(a.In, reconciles)
 }
 
 func balanceInWords(text string) string {

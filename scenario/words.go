@@ -91,7 +91,7 @@ func Words() map[string]Word {
 			Keys:    message,
 		},
 		"rolled_back": {
-			Meaning: "the producer's own data was rolled back after the send",
+			Meaning: "an error has kept the producer from committing its order",
 			Roles:   producer[:1],
 			Keys:    message,
 		},

@@ -64,10 +64,14 @@ func (a *app) jobs(names []string, f runFlags) ([]job, error) {
 			jobs = append(jobs, job{l, e, n + 1})
 		}
 	}
-	if err := source.Join(errs...); err != nil {
+	switch err := source.Join(errs...); {
+	case err == nil:
+		return jobs, nil
+	case f.change != scenario.Change{}: // the files alone may be valid
+		return nil, exit.Usagef("the lab is invalid with%s:\n%w", f.change, err)
+	default:
 		return nil, exit.With(exit.Usage, err)
 	}
-	return jobs, nil
 }
 
 // poolFor returns the brokers for the jobs. A single job shows its steps, and its simulated broker

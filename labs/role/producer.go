@@ -30,7 +30,7 @@ func (r *role) produce(ctx context.Context) (err error) {
 		s.p = p
 		defer func() { err = errors.Join(err, s.p.Close(ctx)) }()
 		for i, name := range settings.Messages {
-			if err := s.handle(ctx, r.lab.Fixtures[name]); err != nil {
+			if err := s.serve(ctx, r.lab.Fixtures[name], s.handle); err != nil {
 				return int64(i), err
 			}
 		}

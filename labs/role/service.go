@@ -18,6 +18,22 @@ type service struct {
 	design string
 	p      brokers.Producer
 	store  *store.Store // nil for a design without a database
+
+	committed bool // the order of the current message
+}
+
+// serve calls handle for a message. In a design with a database, an injected error ends only that order's request, and
+// the service goes on with the next.
+func (s *service) serve(ctx context.Context, f scenario.Fixture, handle func(context.Context, scenario.Fixture) error) error {
+	s.committed = false
+	err := handle(ctx, f)
+	if s.store == nil || !errors.Is(err, errInjected) {
+		return err
+	}
+	if !s.committed {
+		s.logFixture("rolled_back", f)
+	}
+	return nil
 }
 
 // handle writes and sends a message according to the design.
@@ -50,12 +66,7 @@ func (s *service) handle(ctx context.Context, f scenario.Fixture) error {
 		if err := s.send(ctx, s.p, f); err != nil {
 			return err
 		}
-		err := s.commit(ctx, f, nil)
-		if errors.Is(err, errInjected) {
-			s.logFixture("rolled_back", f)
-			return nil
-		}
-		return err
+		return s.commit(ctx, f, nil)
 	case scenario.OutboxProducer:
 		return s.commit(ctx, f, func(tx designs.Tx) error { return store.Enqueue(ctx, tx, f.Name) })
 	}
@@ -93,6 +104,7 @@ func (s *service) commit(ctx context.Context, f scenario.Fixture, also func(desi
 	if err != nil {
 		return err
 	}
+	s.committed = true
 	s.logFixture("business_committed", f)
 	return s.passing(ctx, gate.AfterCommit, f.Envelope)
 }

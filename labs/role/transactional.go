@@ -44,7 +44,7 @@ func (s *service) transact(ctx context.Context, settings scenario.Producer) (err
 	answered := make(chan error, 1)
 	go func() { answered <- t.answer(ctx, asking) }()
 	for _, name := range settings.Messages {
-		if err = t.handle(ctx, s.lab.Fixtures[name]); err != nil {
+		if err = s.serve(ctx, s.lab.Fixtures[name], t.handle); err != nil {
 			break
 		}
 	}
