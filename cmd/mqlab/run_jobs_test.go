@@ -26,7 +26,7 @@ func TestRealLetsNoLabBeSkipped(t *testing.T) {
 		p := a.newPool(o, orPanic(compose.ParseChoices(o.Registry, []string{choice})), f, false)
 		got := a.runOne(t.Context(), orPanic(a.jobs([]string{"rabbitmq/broker-kill"}, f))[0], p).run()
 		p.Close(t.Context())
-		if got.Outcome != want.Outcome || got.Exit != want.Exit || !strings.Contains(got.Skip+got.Error, "requires durable") {
+		if got.Outcome != want.Outcome || got.Exit != want.Exit || !strings.Contains(got.Skip+got.Error, "requires storage") {
 			t.Errorf("--broker %s: got %+v", choice, got)
 		}
 	}

@@ -36,7 +36,7 @@ func TestActsNeedContainers(t *testing.T) {
 	m := clitest.New(t)
 	copyLabs(m)
 	out, _ := m.Must(clitest.ExitInconclusive, "run", "rabbitmq/offline", "--labs", "mine", "--broker", "simulated")
-	if !strings.Contains(out, "SKIP rabbitmq/offline: the lab requires network, which the simulated broker lacks; use --broker container") {
+	if !strings.Contains(out, "SKIP rabbitmq/offline: the lab requires a network that can be cut, which the simulated broker lacks; use --broker container") {
 		t.Error(out)
 	}
 }

@@ -250,12 +250,12 @@ func TestSkips(t *testing.T) {
 		t.Errorf("skipped although nothing is lacking: %s", why)
 	}
 	b.origin.Provider, b.origin.Lacks = "embedded", []brokers.Capability{brokers.Durable}
-	if why := r.Skips(l); why != "the lab requires durable, which the simulated broker lacks; use --broker real" {
+	if why := r.Skips(l); why != "the lab requires storage that survives a kill, which the simulated broker lacks; use --broker real" {
 		t.Errorf("skipped because %q", why)
 	}
 	b.origin.Lacks = []brokers.Capability{brokers.Quorum}
 	quorum := sceneLab(t, "summary: s\ndestination: {queue: q, queue-type: quorum}\nsteps: [{name: setup}]\n")
-	if why := r.Skips(quorum); why != "the lab requires quorum, which the simulated broker lacks; use --broker real" {
+	if why := r.Skips(quorum); why != "the lab requires replicated queues, which the simulated broker lacks; use --broker real" {
 		t.Errorf("a quorum queue is skipped because %q", why)
 	}
 	if why := r.Skips(&scenario.Lab{}); why != "" {

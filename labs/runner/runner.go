@@ -94,7 +94,13 @@ func lacking(origin brokers.Origin, need brokers.Capability) string {
 	if need == brokers.Network {
 		remedy = "container"
 	}
-	return fmt.Sprintf("the lab requires %s, which the %s broker lacks; use --broker %s", need, kind, remedy)
+	meanings := map[brokers.Capability]string{
+		brokers.Durable: "storage that survives a kill",
+		brokers.Quorum:  "replicated queues",
+		brokers.Network: "a network that can be cut",
+		brokers.Setup:   "settings that can be changed",
+	}
+	return fmt.Sprintf("the lab requires %s, which the %s broker lacks; use --broker %s", meanings[need], kind, remedy)
 }
 
 // Run runs a lab and returns the evidence, which the caller judges and seals. An error means that
