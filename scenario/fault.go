@@ -135,9 +135,10 @@ func (c *checker) passed(at string, cp gate.Checkpoint, s Step) bool {
 // message rejects a fixture that the scenario does not send, or whose messageId is ambiguous.
 func (c *checker) message(at, name string) {
 	names := slices.Sorted(maps.Keys(c.lab.Fixtures))
-	c.oneOf(at, "message of this scenario", name, names)
 	f, ok := c.lab.Fixtures[name]
-	if !ok {
+	if !ok { // a fixture that is listed but unreadable has its own error
+		listed := slices.Concat(append(slices.Collect(maps.Values(c.sc.messageLists())), names)...)
+		c.oneOf(at, "message of this scenario", name, slices.Compact(slices.Sorted(slices.Values(listed))))
 		return
 	}
 	for _, other := range names {

@@ -91,12 +91,11 @@ func (a *app) catalogue() (*scenario.Catalogue, error) {
 	if a.labsDir == "" {
 		return c, nil
 	}
-	passed, err := fs.Glob(os.DirFS(a.labsDir), "labs/*/*.yml")
-	if err != nil {
-		return nil, err
-	}
-	for _, f := range passed {
-		a.Say("%s is ignored: lab file names must end in .yaml", filepath.Join(a.labsDir, f))
+	for _, misplaced := range []string{"labs/*/*.yml", "labs/*.yaml", "labs/*.yml"} {
+		files, _ := fs.Glob(os.DirFS(a.labsDir), misplaced) // the pattern is valid
+		for _, f := range files {
+			a.Note("%s is ignored: a lab must be labs/BROKER/NAME.yaml", filepath.Join(a.labsDir, f))
+		}
 	}
 	return c.In(a.labsDir)
 }

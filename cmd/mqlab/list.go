@@ -3,17 +3,18 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"path"
 	"slices"
 	"strings"
 	"text/tabwriter"
-	"unicode"
 
 	"github.com/spf13/cobra"
 
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/exit"
 	"github.com/mqlab/mqlab/cmd/mqlab/internal/products"
+	"github.com/mqlab/mqlab/labs"
 	"github.com/mqlab/mqlab/report"
 	"github.com/mqlab/mqlab/scenario"
 	"github.com/mqlab/mqlab/scenario/source"
@@ -31,7 +32,7 @@ type listed struct {
 func (a *app) listCommand() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{Use: "list [GLOB...]", Short: "list the labs", ValidArgsFunction: a.labNames,
-		Long:    "list prints each lab once, with its brokers. The JSON has an item for each BROKER/NAME.",
+		Long:    "list prints each lab once, with its brokers: first a course, and then the others by topic.\nThe JSON has an item for each BROKER/NAME.",
 		Example: "  mqlab list\n  mqlab list 'kafka/*'\n  mqlab list --json | jq -r '.[].lab'"}
 	c.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	c.RunE = func(_ *cobra.Command, globs []string) error {
@@ -42,28 +43,35 @@ func (a *app) listCommand() *cobra.Command {
 		if asJSON {
 			return errors.Join(broken, report.Print(a.Out, list))
 		}
-		return errors.Join(broken, a.printList(list))
+		_, terminal := a.Screen()
+		return errors.Join(broken, printList(a.Out, list, terminal))
 	}
 	return c
 }
 
-// printList prints a row for each scenario file. The first column is an argument for `mqlab run`.
-func (a *app) printList(list []listed) error {
+// printList prints a row for each scenario file, in the order of the catalogue. The first column is an argument for
+// `mqlab run`, so only a terminal should get the headings of the topics.
+func printList(out io.Writer, list []listed, headings bool) error {
 	rows := map[string][]listed{}
 	for _, l := range list {
-		key := path.Base(l.Lab) + " " + l.file
+		_, rank := labs.Place(path.Base(l.Lab))
+		key := fmt.Sprintf("%04d %s %s", rank, path.Base(l.Lab), l.file)
 		rows[key] = append(rows[key], l)
 	}
-	w := tabwriter.NewWriter(a.Out, 0, 0, 2, ' ', 0)
+	w, above := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0), ""
 	for _, key := range slices.Sorted(maps.Keys(rows)) {
 		l := rows[key][0]
+		if topic, _ := labs.Place(path.Base(l.Lab)); headings && topic != above {
+			fmt.Fprintf(w, "\n%s:\n", topic) //nolint:errcheck // Flush returns the error
+			above = topic
+		}
 		if len(rows[key]) > 1 {
 			l.Lab = "*/" + path.Base(l.Lab)
 		}
 		if l.Error != "" {
 			l.Summary = "(broken, see below)"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\n", l.Lab, brokersColumn(rows[key]), strings.Map(printable, l.Summary)) //nolint:errcheck // Flush returns the error
+		fmt.Fprintf(w, "%s\t%s\t%s\n", l.Lab, brokersColumn(rows[key]), source.Printable(l.Summary, ' ')) //nolint:errcheck // as above
 	}
 	return w.Flush()
 }
@@ -92,6 +100,7 @@ func (a *app) listed(globs []string) (list []listed, broken, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	var valid []*scenario.Lab
 	for _, id := range ids {
 		l, err := c.Load(id)
 		if err == nil {
@@ -103,7 +112,9 @@ func (a *app) listed(globs []string) (list []listed, broken, err error) {
 			continue
 		}
 		list = append(list, listed{Lab: id, Summary: l.Scenario.Summary, file: l.File.Path})
+		valid = append(valid, l)
 	}
+	a.warnOfEncoding(valid)
 	return list, broken, nil
 }
 
@@ -113,12 +124,4 @@ func known(l *scenario.Lab) error {
 		return fmt.Errorf("%s: %w", l.File.Path, err)
 	}
 	return nil
-}
-
-// printable replaces a control character with a space, to protect the terminal.
-func printable(r rune) rune {
-	if unicode.IsControl(r) {
-		return ' '
-	}
-	return r
 }

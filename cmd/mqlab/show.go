@@ -69,6 +69,7 @@ func (a *app) showLabs(screen timeline.Screen, glob, twin string) error {
 	if err != nil {
 		return exit.Usagef("%w", err)
 	}
+	a.warnOfEncoding(found)
 	for _, l := range found {
 		if err := a.showLab(screen, c, l, twin); err != nil {
 			return err
