@@ -180,18 +180,17 @@ func (c *Catalogue) has(name string) bool {
 	return err == nil && slices.Contains(names, name)
 }
 
-// nearestLab suggests a lab with a similar full name, or with the same name on another broker.
+// nearestLab names the brokers that have a lab of this name, or suggests a similar name.
 func nearestLab(g string, names []string) string {
 	if len(names) == 0 {
 		return "; there are none"
 	}
+	namesakes := slices.DeleteFunc(slices.Clone(names), func(n string) bool { return path.Base(n) != path.Base(g) })
+	if len(namesakes) > 0 {
+		return "; the lab exists as " + strings.Join(namesakes, ", ")
+	}
 	if similar := source.Similar(g, names); similar != nil {
 		return source.Nearest(g, similar)
-	}
-	for _, n := range names {
-		if path.Base(n) == path.Base(g) {
-			return fmt.Sprintf("; did you mean %q?", n)
-		}
 	}
 	return "; `mqlab list` shows them all"
 }

@@ -8,7 +8,11 @@ import (
 // Nearest returns a hint with the known words closest to word, like `; did you mean
 // "before-ack"?`. If no word is close and the list is short, the hint lists all known words.
 func Nearest(word string, known []string) string {
-	if found := Similar(word, known); len(found) > 0 {
+	found := Similar(word, known)
+	if found == nil { // such as --dry for --dry-run
+		found = slices.DeleteFunc(slices.Clone(known), func(k string) bool { return !strings.HasPrefix(word, k+"-") })
+	}
+	if len(found) > 0 {
 		return `; did you mean "` + strings.Join(found[:min(3, len(found))], `" or "`) + `"?`
 	}
 	if len(known) > 0 && len(known) <= 24 {

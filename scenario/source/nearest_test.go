@@ -19,6 +19,7 @@ func TestNearest(t *testing.T) {
 		{"before_ack", known, `; did you mean "before-ack"?`},
 		{"zzzzzzzzzzzzzzz", known, "; choose from before-ack, after-ack, before-commit, after-commit"},
 		{"zzzzzzzzzzzzzzz", many, ""},
+		{"--dry-run", []string{"--dry", "--timeout"}, `; did you mean "--dry"?`},
 		{"x", nil, ""},
 		{"", known, "; choose from before-ack, after-ack, before-commit, after-commit"},
 		{"aa", []string{"ab", "ac", "ad", "ae"}, `; did you mean "ab" or "ac" or "ad"?`},
