@@ -38,7 +38,13 @@ func (a *app) load(dir string) (page.Run, error) {
 // file in the broker's folder, even if the built-in file is shared today.
 func isBuiltIn(saved, builtIn *scenario.Lab) bool {
 	samePath := saved.File.Path == builtIn.File.Path || saved.File.Path == "labs/"+builtIn.ID+".yaml"
-	return samePath && source.Encode(saved.Scenario) == source.Encode(builtIn.Scenario)
+	return samePath && withoutProse(saved.Scenario) == withoutProse(builtIn.Scenario)
+}
+
+// withoutProse encodes what a scenario does. A later release may describe the same lab in other words.
+func withoutProse(sc scenario.Scenario) string {
+	sc.Summary, sc.Lesson = "", ""
+	return source.Encode(sc)
 }
 
 // faultRun reads the folder of a test's fault. The test's folder dir may have moved since the test.

@@ -1,7 +1,8 @@
 summary: a consumer credits money with a numbered ledger entry and dies before the ack
 lesson: |
-  The movement has a number that is unique, and it commits together with the balance. The redelivery of order-1001
-  finds the number taken: nothing is added twice. Compare balance-only-crash: one word is different.
+  The ledger entry has a unique number, and is committed with the balance. The redelivery of
+  order-1001 finds that number taken, so nothing is credited twice. Compare balance-only-crash,
+  which differs only in the design.
 destination: {name: orders.crash}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: account-flow, key: messageId}

@@ -11,21 +11,22 @@ steps:
 
 rabbitmq:
   lesson: |
-    The ack told the broker to forget order-1001, and the write never came: the message is lost, and
-    nothing is redelivered that could repair it. What RabbitMQ marks as redelivered is order-1002: it was
-    pushed into the dying process the moment the ack arrived, and no code ever saw it.
+    The ack told the broker to forget order-1001, and the row was never written. The message is
+    lost, and no redelivery can repair that. RabbitMQ marks order-1002 as redelivered: it pushed
+    that message to the dying process as soon as the ack arrived, although no handler saw it.
 
 kafka:
   lesson: |
-    The position was committed before the work, so nobody hands order-1001 out again: the message is
-    lost. A position is no mark on a message: it would cover everything before it, too.
+    The offset was committed before the work, so Kafka does not deliver order-1001 again. The
+    message is lost. An offset is not a mark on a single message: it also covers all earlier
+    messages of the partition.
 
 rocketmq:
   lesson: |
-    The offset was moved and read back from the broker before the work, so nobody hands order-1001 out
-    again: the message is lost.
+    The broker had stored the new offset before the work began, so it does not deliver order-1001
+    again. The message is lost.
 
 pulsar:
   lesson: |
-    The acknowledgement was answered before the work, so the subscription does not hold order-1001 any
-    more: the message is lost.
+    The broker had confirmed the ack before the work began, so the subscription no longer holds
+    order-1001. The message is lost.

@@ -13,21 +13,24 @@ steps:
 
 rabbitmq:
   lesson: |
-    The worker stands inside its transaction when the main loop acknowledges order-1001. The crash rolls
-    the work back, and the broker has no copy any more: the message is lost, as with ack-first. As there,
-    what is marked as redelivered is order-1002, which no code ever saw.
+    The worker is still inside its transaction when the main loop acknowledges order-1001. The
+    crash rolls the work back, and the broker no longer has a copy. The message is lost, as with
+    ack-first. There too, RabbitMQ marks order-1002 as redelivered, although no handler saw it.
 
 kafka:
   lesson: |
-    The worker stands inside its transaction when the main loop commits the position behind order-1001.
-    The crash rolls the work back, and the group has passed the message: it is lost, as with ack-first.
+    The worker is still inside its transaction when the main loop commits the offset after
+    order-1001. The crash rolls the work back, and the group's offset has already passed the
+    message. The message is lost, as with ack-first.
 
 rocketmq:
   lesson: |
-    The worker stands inside its transaction when the main loop acknowledges order-1001. The crash rolls
-    the work back, and the broker's offset has passed the message: it is lost, as with ack-first.
+    The worker is still inside its transaction when the main loop acknowledges order-1001. The
+    crash rolls the work back, and the group's offset has already passed the message. The message
+    is lost, as with ack-first.
 
 pulsar:
   lesson: |
-    The worker stands inside its transaction when the main loop acknowledges order-1001. The crash rolls
-    the work back, and the subscription does not hold the message any more: it is lost, as with ack-first.
+    The worker is still inside its transaction when the main loop acknowledges order-1001. The
+    crash rolls the work back, and the subscription no longer holds the message. The message is
+    lost, as with ack-first.

@@ -1,7 +1,8 @@
-summary: three orders are sent, handled and acknowledged, and nothing goes wrong
+summary: three orders are sent, handled and acknowledged without a fault
 lesson: |
-  Three messages, each claimed, written and acknowledged before the next one: three rows, and nothing
-  is left for the consumer. No message comes a second time.
+  The consumer commits the marker and the row of each message, and acknowledges it before it takes
+  the next. Three messages leave three rows, and none is delivered twice. The other labs depart
+  from this run.
 destination: {name: orders.basic}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: transactional-dedupe, key: messageId}
@@ -13,5 +14,5 @@ steps:
 
 rabbitmq:
   lesson: |
-    The happy path, and the measure of all others: three confirms, three deliveries, three rows, an
-    empty queue. No delivery is marked as redelivered, and no duplicate is seen.
+    Three confirms and three deliveries leave three rows and an empty queue. No message is marked
+    as redelivered, and the consumer sees no duplicate. The other labs depart from this run.

@@ -1,7 +1,8 @@
 summary: the broker is killed while holding confirmed messages and is restarted
 lesson: |
-  A confirm is a promise: the messages are on disk, or as good as there. After SIGKILL and a start on
-  the same data all three are handed out, each once, to a consumer that knows nothing of it.
+  A confirm promises that a message is on disk, or as safe as that. After SIGKILL and a start on
+  the same data, the broker delivers each of the three messages once, and the consumer notices
+  nothing.
 requires: [durable]
 destination: {name: orders.kept}
 messages: [order-1001, order-1002, order-1003]
@@ -17,10 +18,11 @@ steps:
 
 rabbitmq:
   lesson: |
-    A confirm is a promise: the messages are on disk, or as good as there. After SIGKILL and a start on
-    the same data all three are handed out, each once, to a consumer that knows nothing of it. The promise
-    is about messages: RabbitMQ 3.10 writes a queue's definition behind, and a kill a moment after the
-    declaration can lose queue and messages. A restart in order, before them, puts it on disk.
+    A confirm promises that a message is on disk, or as safe as that. After SIGKILL and a start on
+    the same data, the broker delivers each of the three messages once, and the consumer notices
+    nothing. The promise covers only messages: RabbitMQ 3.10 writes a queue's definition later, so
+    a kill right after the declaration can lose the queue with its messages. The lab therefore
+    begins with an orderly restart, which puts the queue on disk.
   steps:
     - {name: setup}
     - {name: settle, broker: restart}

@@ -1,7 +1,7 @@
 summary: a consumer commits its business row and dies before writing the marker
 lesson: |
-  The row is durable, the marker is not there yet. The redelivery looks for the marker, finds none, and
-  writes a second row.
+  The row is committed, but the marker is not. The redelivery finds no marker, and writes a second
+  row.
 destination: {name: orders.crash}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: business-first, key: messageId}

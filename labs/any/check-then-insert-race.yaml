@@ -1,4 +1,4 @@
-summary: two consumers check for the same order, and both insert a row
+summary: two consumers look for the same order's row at the same time
 destination: {name: orders.race}
 messages: [order-1001, order-1002, order-1003, order-1001-copy]
 consumer: {design: check-then-insert, key: aggregateId}
@@ -14,15 +14,17 @@ kafka, rocketmq:
 
 rabbitmq:
   lesson: |
-    Both consumers have a copy of order-1001, sent twice under two ids.
-    Both look for its row before either has written one, and both write. What is looked up outside the transaction is
-    old when the transaction begins. Compare claim-race, where a unique key decides.
+    The producer has sent order-1001 twice with different IDs, and each consumer has a copy. Both
+    look for the row before either has written it, so both write it. A check outside the
+    transaction is out of date when the transaction begins. Compare claim-race, where a unique key
+    decides.
 
 kafka:
   lesson: |
-    The first consumer stands still for longer than its session, so the group gives order-1001 to the second one.
-    Both look for its row before either has written one, and both write. What is looked up outside the transaction is
-    old when the transaction begins. Compare claim-race, where a unique key decides.
+    The first consumer stalls for longer than its session, so the group gives order-1001 to the
+    second. Both look for the row before either has written it, so both write it. A check outside
+    the transaction is out of date when the transaction begins. Compare claim-race, where a unique
+    key decides.
   steps:
     - {name: setup}
     - {name: producer}
@@ -32,9 +34,10 @@ kafka:
 
 rocketmq:
   lesson: |
-    The second consumer sorts before the first one, so the queue moves to it, with order-1001 still in the other's hands.
-    Both look for its row before either has written one, and both write. What is looked up outside the transaction is
-    old when the transaction begins. Compare claim-race, where a unique key decides.
+    The second consumer's name sorts first, so the queue moves to it while the first consumer
+    still works on order-1001. Both look for the row before either has written it, so both write
+    it. A check outside the transaction is out of date when the transaction begins. Compare
+    claim-race, where a unique key decides.
   steps:
     - {name: setup}
     - {name: producer}
@@ -44,8 +47,8 @@ rocketmq:
 
 pulsar:
   lesson: |
-    Both consumers have a copy of order-1001, sent twice under two ids. The others are there because a standing
-    consumer keeps up to three messages.
-    Both look for its row before either has written one, and both write. What is looked up outside the transaction is
-    old when the transaction begins. Compare claim-race, where a unique key decides.
+    The producer has sent order-1001 twice with different IDs, and each consumer has a copy. The
+    other orders are there because a stalled consumer keeps up to three messages. Both look for
+    the row before either has written it, so both write it. A check outside the transaction is out
+    of date when the transaction begins. Compare claim-race, where a unique key decides.
   consumer: {design: check-then-insert, key: aggregateId, subscription-type: shared}

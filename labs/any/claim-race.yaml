@@ -1,4 +1,4 @@
-summary: two consumers claim the same order, and only the first claim succeeds
+summary: two consumers write the same order's marker at the same time
 destination: {name: orders.race}
 messages: [order-1001, order-1002, order-1003, order-1001-copy]
 consumer: {design: transactional-dedupe, key: aggregateId}
@@ -14,15 +14,17 @@ kafka, rocketmq:
 
 rabbitmq:
   lesson: |
-    Both consumers have a copy of order-1001, sent twice under two ids.
-    Both claim its key in the transaction that writes the row. The key is unique, so the database lets one of them win,
-    whoever began first. Compare check-then-insert-race, where both look and both write.
+    The producer has sent order-1001 twice with different IDs, and each consumer has a copy. Both
+    write the marker in the same transaction as the row. The marker's key is unique, so the
+    database lets only one of them commit, whichever began first. Compare check-then-insert-race,
+    where both check and both write.
 
 kafka:
   lesson: |
-    The first consumer stands still for longer than its session, so the group gives order-1001 to the second one.
-    Both claim its key in the transaction that writes the row. The key is unique, so the database lets one of them win,
-    whoever began first. Compare check-then-insert-race, where both look and both write.
+    The first consumer stalls for longer than its session, so the group gives order-1001 to the
+    second. Both write the marker in the same transaction as the row. The marker's key is unique,
+    so the database lets only one of them commit, whichever began first. Compare
+    check-then-insert-race, where both check and both write.
   steps:
     - {name: setup}
     - {name: producer}
@@ -32,9 +34,10 @@ kafka:
 
 rocketmq:
   lesson: |
-    The second consumer sorts before the first one, so the queue moves to it, with order-1001 still in the other's hands.
-    Both claim its key in the transaction that writes the row. The key is unique, so the database lets one of them win,
-    whoever began first. Compare check-then-insert-race, where both look and both write.
+    The second consumer's name sorts first, so the queue moves to it while the first consumer
+    still works on order-1001. Both write the marker in the same transaction as the row. The
+    marker's key is unique, so the database lets only one of them commit, whichever began first.
+    Compare check-then-insert-race, where both check and both write.
   steps:
     - {name: setup}
     - {name: producer}
@@ -44,8 +47,9 @@ rocketmq:
 
 pulsar:
   lesson: |
-    Both consumers have a copy of order-1001, sent twice under two ids. The others are there because a standing
-    consumer keeps up to three messages.
-    Both claim its key in the transaction that writes the row. The key is unique, so the database lets one of them win,
-    whoever began first. Compare check-then-insert-race, where both look and both write.
+    The producer has sent order-1001 twice with different IDs, and each consumer has a copy. The
+    other orders are there because a stalled consumer keeps up to three messages. Both write the
+    marker in the same transaction as the row. The marker's key is unique, so the database lets
+    only one of them commit, whichever began first. Compare check-then-insert-race, where both
+    check and both write.
   consumer: {design: transactional-dedupe, key: aggregateId, subscription-type: shared}

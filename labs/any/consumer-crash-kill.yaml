@@ -1,7 +1,7 @@
 summary: a consumer is killed from outside after its business commit and before its ack
 lesson: |
-  The broker never saw the ack, so it delivers order-1001 again. The dedupe row committed with the
-  business row turns that redelivery into one duplicate_skipped line instead of a second order.
+  The broker never got the ack, so it delivers order-1001 again. The marker was committed with the
+  row, so the second consumer finds it and skips the message.
 destination: {name: orders.crash}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: transactional-dedupe, key: messageId}

@@ -1,7 +1,7 @@
 summary: a consumer dies after its business commit and before its ack
 lesson: |
-  The broker never saw the ack, so it delivers order-1001 again. The dedupe row committed with the
-  business row turns that redelivery into one duplicate_skipped line instead of a second order.
+  The broker never got the ack, so it delivers order-1001 again. The marker was committed with the
+  row, so the second consumer finds it and skips the message.
 destination: {name: orders.crash}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: transactional-dedupe, key: messageId}
@@ -14,19 +14,19 @@ steps:
 
 kafka:
   lesson: |
-    The group's position was never committed, so Kafka hands order-1001 out again, and says nothing about
-    having done so before: it knows positions only. The dedupe row committed with the business row turns
-    it into one duplicate_skipped line instead of a second order. The consumer comes back under its old
-    group.instance.id, so the group does not wait for the session of the dead one.
+    The offset was never committed, so Kafka delivers order-1001 again. Kafka knows only offsets,
+    and does not mark the message as redelivered. The marker was committed with the row, so the
+    second consumer finds it and skips the message. That consumer uses the same group.instance.id,
+    so the group does not wait for the dead member's session to end.
 
 rocketmq:
   lesson: |
-    The group's offset on the broker was never moved, so it hands order-1001 out again, with a
-    reconsumeTimes of 0: RocketMQ counts retries, not crashes. The dedupe row committed with the business
-    row turns that redelivery into one duplicate_skipped line instead of a second order.
+    The offset was never committed, so RocketMQ delivers order-1001 again. Its reconsumeTimes is
+    0, because RocketMQ counts retries and not crashes. The marker was committed with the row, so
+    the second consumer finds it and skips the message.
 
 pulsar:
   lesson: |
-    The subscription's cursor still holds order-1001, so the broker delivers it again, with a
-    redeliveryCount of 0: Pulsar counts negative acknowledgements, not crashes. The dedupe row committed
-    with the business row turns that redelivery into one duplicate_skipped line instead of a second order.
+    The subscription still holds order-1001, so Pulsar delivers it again. Its redeliveryCount is
+    0, because Pulsar counts nacks and not crashes. The marker was committed with the row, so the
+    second consumer finds it and skips the message.

@@ -1,7 +1,7 @@
 summary: an order is sent twice with different IDs, and the consumer deduplicates by business key
 lesson: |
-  What must not happen twice is the order, not the message. A marker with the business key finds the copy, whatever
-  id it has. Compare copy-by-id: one word is different.
+  It is the order that must not be handled twice, and not the message. A marker with the business
+  key matches the copy, whatever its ID. Compare copy-by-id, which differs only in the key.
 destination: {name: orders.copies}
 messages: [order-1001, order-1001-copy, order-1002]
 consumer: {design: transactional-dedupe, key: aggregateId}

@@ -1,7 +1,7 @@
 summary: a consumer dies inside its transaction, before the commit
 lesson: |
-  The transaction was never committed, so the crash leaves neither the row nor the marker: the look
-  between the two runs shows zero of both. The redelivery is then handled as if it were the first.
+  The transaction was never committed, so the crash leaves neither the row nor the marker, as the
+  inspection between the two consumers shows. The redelivery is handled like a first delivery.
 destination: {name: orders.crash}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: transactional-dedupe, key: messageId}

@@ -1,7 +1,7 @@
-summary: a dead letter waits until an operator redrives the queue, and is then handled normally
+summary: a dead letter waits until an operator redrives the queue
 lesson: |
-  The handler had an error that is mended by now. Nothing brings a dead letter back by itself: redrive does,
-  and the order is written once, by the same handler as all the others.
+  The handler's error has been fixed, but a dead letter never returns by itself. An operator must
+  redrive it. The usual handler then writes the order's row once.
 destination: {name: orders.unattended, dlq: {}, max-attempts: 3}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: transactional-dedupe, key: messageId}

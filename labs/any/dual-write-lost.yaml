@@ -1,7 +1,8 @@
 summary: an order is committed, its message is not sent, and the error is swallowed
 lesson: |
-  A database and a broker have no transaction in common. Nobody downstream sees that something is missing: only a comparison
-  of what was paid with what was done finds the order, and sends it again.
+  No transaction covers both a database and a broker. The consumer cannot notice a message that
+  was never sent. Only a comparison of the paid orders with the handled orders finds the gap, and
+  sends the message again. Compare outbox-crash.
 destination: {name: orders.dual}
 messages: [order-1001, order-1002, order-1003]
 producer: {design: swallow-error}

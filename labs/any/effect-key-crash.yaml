@@ -1,7 +1,8 @@
-summary: a consumer sends a text message and dies before its commit, and the service recognizes the idempotency key
+summary: a consumer sends a text message with an idempotency key and dies before its commit
 lesson: |
-  The consumer sends an idempotency key with each request, the same for every delivery of a message. The service
-  remembers it and sends nothing a second time. Compare effect-crash: one word is different.
+  Each request carries an idempotency key, which is the same for every delivery of a message. The
+  service remembers the key, and does not send the text message again. Compare effect-crash, whose
+  service ignores the key.
 destination: {name: orders.effect}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: effect-then-commit, key: messageId}

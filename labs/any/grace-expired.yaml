@@ -1,7 +1,8 @@
 summary: a consumer gets SIGTERM while handling a message, and SIGKILL before the ack
 lesson: |
-  A platform waits for some seconds and then kills. Work that was committed and not acknowledged comes again, as after
-  any crash; the marker beside the business row makes a skipped duplicate of it.
+  A platform waits for some seconds after SIGTERM, and then kills the process. Work that was
+  committed but not acknowledged is redelivered, as after any crash. The next consumer finds the
+  marker, and skips the message.
 destination: {name: orders.stop}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: transactional-dedupe, key: messageId}

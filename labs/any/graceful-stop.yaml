@@ -1,7 +1,8 @@
-summary: a consumer gets SIGTERM while handling a message and finishes the message
+summary: a consumer gets SIGTERM while handling a message
 lesson: |
-  A consumer that takes no new message, finishes the one it has and acknowledges it leaves nothing to repeat:
-  the next one goes on where it stopped. This is what a deployment costs when the stop is orderly.
+  The consumer takes no new message, finishes the current one and acknowledges it. Nothing is
+  redelivered, and the next consumer continues with the next message. A deployment with an orderly
+  stop causes no duplicates.
 destination: {name: orders.stop}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: transactional-dedupe, key: messageId}

@@ -1,7 +1,7 @@
 summary: a consumer keeps its dedupe keys in a map and dies before the ack
 lesson: |
-  The map would have caught a second copy in the same process. It died with the process, so the
-  redelivery writes a second row.
+  The map would have caught a second copy in the same process. The map died with the process, so
+  the redelivery writes a second row.
 destination: {name: orders.crash}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: memory-dedupe, key: messageId}

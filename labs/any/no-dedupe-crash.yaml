@@ -1,7 +1,8 @@
 summary: a consumer without any dedupe dies between its commit and its ack
 lesson: |
-  The row of order-1001 was committed, the ack was not sent. The redelivery finds no marker and nothing
-  that would stop it, so it writes a second row. Compare consumer-crash: one word is different.
+  The row of order-1001 was committed, but the ack was not sent. Without a marker, the redelivery
+  looks like a new message, and writes a second row. Compare consumer-crash, which differs only in
+  the design.
 destination: {name: orders.crash}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: no-dedupe, key: messageId}

@@ -1,6 +1,7 @@
 summary: a relay that assigns a new ID to each send dies before marking the outbox row as sent
 lesson: |
-  An id that is made at the send is another one the second time, and no marker knows it.
+  The relay generates the ID when it sends, so the second send has another ID, which matches no
+  marker.
 destination: {name: orders.outbox}
 messages: [order-1001, order-1002, order-1003]
 producer: {design: outbox, relay-id: fresh}

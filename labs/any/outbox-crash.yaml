@@ -1,7 +1,8 @@
 summary: a relay dies after the broker's confirm and before marking the outbox row as sent
 lesson: |
-  The outbox loses nothing and promises nothing more: the next relay sends the order again. Since the message keeps the id
-  that stands in the outbox, the consumer knows it.
+  An outbox loses no message, but it can send one twice: the next relay sends the order again. The
+  message keeps the ID that is stored in the outbox, so the consumer finds its marker and skips
+  the copy.
 destination: {name: orders.outbox}
 messages: [order-1001, order-1002, order-1003]
 producer: {design: outbox, relay-id: stored}

@@ -1,7 +1,8 @@
 summary: two relays read the same outbox at once
 lesson: |
-  Both find the orders that are not marked as sent, and both send them. No lock is needed for that to be harmless: the
-  messages keep the ids that stand in the outbox, and the consumer knows them.
+  Both relays find the orders that are not marked as sent, and both send them. That is harmless
+  even without a lock: each message keeps the ID that is stored in the outbox, so the consumer
+  skips the copies.
 destination: {name: orders.outbox}
 messages: [order-1001, order-1002, order-1003]
 producer: {design: outbox, relay-id: stored}

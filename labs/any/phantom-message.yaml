@@ -1,6 +1,7 @@
 summary: a message is sent, and then its producer's own transaction is rolled back
 lesson: |
-  The message cannot be taken back. Its consumer does its work for an order that nobody has placed.
+  A sent message cannot be taken back. The consumer handles an order that the producer has rolled
+  back.
 destination: {name: orders.phantom}
 messages: [order-1001, order-1002, order-1003]
 producer: {design: send-then-commit}

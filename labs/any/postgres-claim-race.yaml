@@ -15,15 +15,17 @@ kafka, rocketmq:
 
 rabbitmq:
   lesson: |
-    Both consumers have a copy of order-1001, sent twice under two ids.
-    The first one stands inside its transaction, its marker written and not committed. A SQLite file lets nobody else write
-    then. PostgreSQL lets the second one begin, and makes it wait at the same key until the first commits: a duplicate.
+    The producer has sent order-1001 twice with different IDs, and each consumer has a copy. The
+    first consumer pauses inside its transaction, with its marker written but not committed.
+    SQLite would now block every other writer. PostgreSQL lets the second consumer begin, makes it
+    wait at the same key until the first commits, and then reports a duplicate.
 
 kafka:
   lesson: |
-    The first consumer stands still for longer than its session, so the group gives order-1001 to the second one.
-    The first one stands inside its transaction, its marker written and not committed. A SQLite file lets nobody else write
-    then. PostgreSQL lets the second one begin, and makes it wait at the same key until the first commits: a duplicate.
+    The first consumer stalls for longer than its session, so the group gives order-1001 to the
+    second. The first consumer pauses inside its transaction, with its marker written but not
+    committed. SQLite would now block every other writer. PostgreSQL lets the second consumer
+    begin, makes it wait at the same key until the first commits, and then reports a duplicate.
   steps:
     - {name: setup}
     - {name: producer}
@@ -33,9 +35,11 @@ kafka:
 
 rocketmq:
   lesson: |
-    The second consumer sorts before the first one, so the queue moves to it, with order-1001 still in the other's hands.
-    The first one stands inside its transaction, its marker written and not committed. A SQLite file lets nobody else write
-    then. PostgreSQL lets the second one begin, and makes it wait at the same key until the first commits: a duplicate.
+    The second consumer's name sorts first, so the queue moves to it while the first consumer
+    still works on order-1001. The first consumer pauses inside its transaction, with its marker
+    written but not committed. SQLite would now block every other writer. PostgreSQL lets the
+    second consumer begin, makes it wait at the same key until the first commits, and then reports
+    a duplicate.
   steps:
     - {name: setup}
     - {name: producer}
@@ -45,8 +49,9 @@ rocketmq:
 
 pulsar:
   lesson: |
-    Both consumers have a copy of order-1001, sent twice under two ids. The others are there because a standing
-    consumer keeps up to three messages.
-    The first one stands inside its transaction, its marker written and not committed. A SQLite file lets nobody else write
-    then. PostgreSQL lets the second one begin, and makes it wait at the same key until the first commits: a duplicate.
+    The producer has sent order-1001 twice with different IDs, and each consumer has a copy. The
+    other orders are there because a stalled consumer keeps up to three messages. The first
+    consumer pauses inside its transaction, with its marker written but not committed. SQLite
+    would now block every other writer. PostgreSQL lets the second consumer begin, makes it wait
+    at the same key until the first commits, and then reports a duplicate.
   consumer: {design: transactional-dedupe, key: aggregateId, subscription-type: shared}

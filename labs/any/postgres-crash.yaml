@@ -1,7 +1,7 @@
 summary: a consumer with PostgreSQL dies after its commit and before its ack
 lesson: |
-  What holds for a file holds for a server: marker and business row are one transaction, and the redelivery finds the
-  marker. Nothing but `database` differs from consumer-crash.
+  PostgreSQL behaves like SQLite here: the marker and the row are in one transaction, and the
+  redelivery finds the marker. Only `database` differs from consumer-crash.
 destination: {name: orders.crash}
 database: postgres
 messages: [order-1001, order-1002, order-1003]

@@ -1,6 +1,7 @@
-summary: an order arrives in two messages, and the consumer detects the duplicate by business key
+summary: an order arrives in two messages, and the consumer deduplicates by business key
 lesson: |
-  An id is the message's, a business key the order's. A marker about the key meets the second copy, whatever id it has.
+  An ID identifies a message, and a business key identifies an order. A marker with the business
+  key matches the second copy, whatever its ID.
 destination: {name: orders.retry}
 messages: [order-1001, order-1002, order-1003]
 producer: {design: retry-new-id}

@@ -1,6 +1,7 @@
 summary: the response to a send is lost, and the producer resends the same message
 lesson: |
-  A producer that fixes the id before it sends first makes its second try recognisable.
+  The producer chooses the ID before its first send, so the consumer can recognize the second
+  copy.
 destination: {name: orders.retry}
 messages: [order-1001, order-1002, order-1003]
 producer: {design: retry-same-id}

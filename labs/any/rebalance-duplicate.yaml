@@ -1,8 +1,9 @@
 brokers: [kafka, rocketmq]
 summary: the partition moves to another consumer between the business commit and the offset commit
 lesson: |
-  The group knows a position and no messages. What was done behind it is done again by whoever takes over, and neither
-  consumer has made a mistake: only the marker in the database keeps order-1001 from a second row.
+  A group stores an offset, and nothing about single messages. The consumer that takes over gets
+  every message after that offset again, although neither consumer has made a mistake. Only the
+  marker prevents a second row for order-1001.
 destination: {name: orders.rebalance}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: transactional-dedupe}

@@ -1,7 +1,7 @@
-summary: an already processed dead letter is redriven, and a consumer that bypasses the idempotent flow repeats the work
+summary: an already processed dead letter is redriven to a consumer that ignores the marker
 lesson: |
-  The handler failed after its commit, so that the order was written and its message became a dead letter. A
-  repair script that writes the row itself, without the marker of the first flow, writes it a second time.
+  The handler failed after its commit, so the order has its row and its message became a dead
+  letter. A repair script that ignores the usual consumer's marker writes the row a second time.
 destination: {name: orders.redrive, dlq: {}, max-attempts: 1}
 messages: [order-1001, order-1002, order-1003]
 consumer: {key: messageId}

@@ -1,7 +1,8 @@
-summary: an already processed dead letter is redriven, and the idempotent flow skips the duplicate
+summary: an already processed dead letter is redriven to the usual consumer
 lesson: |
-  The handler failed after its commit, so that the order was written and its message became a dead letter. Who
-  reads what was put back has to use the marker of the first flow: only that knows the work to be done.
+  The handler failed after its commit, so the order has its row and its message became a dead
+  letter. A redriven message must pass the usual consumer's marker, because only that marker shows
+  that the work is done.
 destination: {name: orders.redrive, dlq: {}, max-attempts: 1}
 messages: [order-1001, order-1002, order-1003]
 consumer: {key: messageId}

@@ -1,8 +1,8 @@
 brokers: [kafka, rocketmq, pulsar]
-summary: an operator moves the group's offset to the end, and the backlog is never handled
+summary: an operator moves the group's offset past a backlog
 lesson: |
-  "Skip the backlog" is one command. The broker then has nothing left to hand out, no consumer sees an error, and three
-  confirmed orders have no row.
+  A single command skips the backlog. The broker then has nothing left to deliver, no consumer
+  sees an error, and three confirmed orders have no row.
 destination: {name: orders.reset}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: transactional-dedupe, key: messageId}
@@ -14,4 +14,4 @@ steps:
   - {name: inspect-db}
 
 pulsar:
-  summary: an operator moves the subscription's cursor to the end, and the backlog is never handled
+  summary: an operator moves the subscription's cursor past a backlog

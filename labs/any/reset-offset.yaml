@@ -1,8 +1,9 @@
 brokers: [kafka, rocketmq, pulsar]
-summary: an operator rewinds the group's offset, and every message is redelivered
+summary: an operator rewinds the group's offset
 lesson: |
-  A log keeps what was handled, and a position is all that stands between a consumer and doing it once more. The broker
-  marks nothing: these deliveries look like new ones, and only the markers in the database know better.
+  The broker keeps messages after they are handled, and only the offset keeps a consumer from
+  reading them again. After a rewind, they look like new messages. Only the markers in the
+  database show that the work is done.
 destination: {name: orders.reset}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: transactional-dedupe, key: messageId}
@@ -15,4 +16,4 @@ steps:
   - {name: inspect-db}
 
 pulsar:
-  summary: an operator rewinds the subscription's cursor, and every message is redelivered
+  summary: an operator rewinds the subscription's cursor

@@ -1,7 +1,8 @@
-summary: the marker is archived, and the database itself refuses the second row
+summary: the marker is archived, and the orders have a unique key
 lesson: |
-  Whatever happened to the marker, there is one row for an order: the table has a unique business key. The marker of
-  the second try is rolled back with it. Compare retention-window: one line is different.
+  The marker is gone, but the table of orders has a unique business key, so the database refuses a
+  second row. The new marker is rolled back with that row. Compare retention-window, which lacks
+  the unique key.
 destination: {name: orders.retention}
 business-key: unique
 messages: [order-1001, order-1002, order-1003]

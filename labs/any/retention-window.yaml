@@ -1,7 +1,8 @@
 summary: the marker is archived before the duplicate arrives
 lesson: |
-  A job keeps the table of markers small. A message that comes again after that finds no marker, and the right design
-  writes a second row: a marker protects only as long as it is kept. Compare retention-window-unique.
+  A job deletes old markers to keep their table small. A duplicate that arrives afterwards finds
+  no marker, so even the correct design writes a second row. A marker protects only as long as it
+  is kept. Compare retention-window-unique.
 destination: {name: orders.retention}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: transactional-dedupe, key: messageId}

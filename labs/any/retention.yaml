@@ -11,12 +11,14 @@ steps:
 
 rabbitmq:
   lesson: |
-    A backlog does not wait for ever. When the time of the queue is over, its messages go, whether anybody has read them or
-    not: nobody gets an error, and nothing is left that could be counted. Watch the age of the oldest message, not only how many wait.
+    A backlog does not wait for ever. When the queue's retention expires, the broker deletes the
+    messages, read or not. No client gets an error, and nothing is left to count. Monitor the age
+    of the oldest message, and not only the length of the backlog.
   destination: {name: orders.kept, retention: 2s}
 
 kafka:
   lesson: |
-    A backlog does not wait for ever. When the time of the topic is over, its messages go, whether anybody has read them or
-    not: nobody gets an error, and nothing is left that could be counted. Watch the age of the oldest message, not only how many wait.
+    A backlog does not wait for ever. When the topic's retention expires, the broker deletes the
+    messages, read or not. No client gets an error, and nothing is left to count. Monitor the age
+    of the oldest message, and not only the length of the backlog.
   destination: {name: orders.kept, retention: 4s}

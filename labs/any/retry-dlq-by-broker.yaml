@@ -12,17 +12,18 @@ steps:
 rabbitmq:
   summary: a quorum queue counts the attempts and dead-letters the message
   lesson: |
-    No line of the consumer speaks of attempts: it gives back what it could not handle, and the queue's
-    x-delivery-limit ends that. A crash counts as an attempt too.
+    The consumer does not count attempts. It rejects a message that fails, and the queue's
+    x-delivery-limit ends the retries. A crash counts as an attempt too.
   destination: {name: orders.limited, queue-type: quorum, dlq: {by: broker}, max-attempts: 3}
 
 rocketmq:
   lesson: |
-    No line of the consumer speaks of attempts: it gives back what it could not handle, and maxReconsumeTimes
-    ends that. The dead letter lies in the group's own %DLQ% topic. A crash is no attempt.
+    The consumer does not count attempts. It rejects a message that fails, and maxReconsumeTimes
+    ends the retries. The dead letter goes to the group's own %DLQ% topic. A crash does not count
+    as an attempt.
 
 pulsar:
   summary: the broker counts the attempts, and the client library dead-letters the message
   lesson: |
-    No line of the consumer speaks of attempts: it gives back what it could not handle, and the client library
-    (DLQPolicy) keeps the fourth delivery from it and sends the message to the dead letters itself.
+    The consumer does not count attempts. It rejects a message that fails, and the client library
+    (DLQPolicy) intercepts the fourth delivery and sends the dead letter.

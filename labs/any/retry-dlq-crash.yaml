@@ -1,7 +1,8 @@
 summary: a consumer dies after sending a dead letter and before acknowledging the original
 lesson: |
-  Sending the dead letter and acknowledging the original are two steps. Between them a crash leaves both: the
-  original comes again with its third attempt and becomes a second dead letter with the same messageId.
+  Sending the dead letter and acknowledging the original are two steps, and a crash between them
+  leaves both messages. The original is redelivered for its third attempt, and becomes a second
+  dead letter with the same messageId.
 destination: {name: orders.work, dlq: {}, max-attempts: 3}
 messages: [order-1001, poison-message]
 consumer: {design: transactional-dedupe, key: messageId}
@@ -20,5 +21,6 @@ kafka:
 
 pulsar:
   lesson: |
-    Sending the dead letter and acknowledging the original are two steps. Between them a crash leaves both. Pulsar
-    counts attempts in memory, as long as a subscription has a consumer: the original begins anew with its first.
+    Sending the dead letter and acknowledging the original are two steps, and a crash between them
+    leaves both messages. Pulsar counts attempts in memory, and only while the subscription has a
+    consumer, so the original starts again at its first attempt.

@@ -1,4 +1,4 @@
-summary: a message that can never succeed is tried three times and ends as a dead letter
+summary: a message that can never succeed gets at most three attempts
 destination: {name: orders.work, dlq: {}, max-attempts: 3}
 messages: [order-1001, order-1002, poison-message]
 consumer: {design: transactional-dedupe, key: messageId}
@@ -10,22 +10,26 @@ steps:
 
 rabbitmq:
   lesson: |
-    The consumer sends what it could not handle to a queue from which it comes back after a while, with its
-    attempts counted in a header, and after the third to the dead letters. Nothing blocks the good messages.
+    The consumer sends a failed message to a retry queue, from which it returns after a delay. A
+    header counts the attempts. After the third, the consumer sends a dead letter. The good
+    messages are never blocked.
   destination: {name: orders.work, retry: {delay: 200ms}, dlq: {}, max-attempts: 3}
 
 kafka:
   lesson: |
-    A position cannot pass by a message that is to come again. So the consumer copies it to a topic that it reads
-    too, with its attempts counted in a header, and after the third to the dead letters. Kafka knows nothing of it.
+    An offset cannot leave out a message for later. The consumer therefore copies a failed message
+    to a retry topic that it also reads, and counts the attempts in a header. After the third, it
+    sends a dead letter. Kafka itself knows nothing of retries.
   destination: {name: orders.work, retry: {}, dlq: {}, max-attempts: 3}
 
 rocketmq:
   lesson: |
-    The broker takes back what the consumer could not handle, counts, and hands it out again from the group's
-    retry topic. After the third attempt the consumer sends it to the dead letters. Nothing blocks the good messages.
+    The broker takes a failed message back, counts the attempt, and redelivers the message from
+    the group's retry topic. After the third attempt, the consumer sends a dead letter. The good
+    messages are never blocked.
 
 pulsar:
   lesson: |
-    A shared subscription takes back what the consumer could not handle, counts, and hands it out again. After the
-    third attempt the consumer sends it to the dead letters. Nothing blocks the good messages.
+    A shared subscription takes a failed message back, counts the attempt, and redelivers the
+    message. After the third attempt, the consumer sends a dead letter. The good messages are
+    never blocked.

@@ -1,7 +1,8 @@
 summary: a consumer sets its marker in Redis and dies before the work
 lesson: |
-  SET NX says "mine", and the process dies. The redelivery finds the marker and skips an order that was never written,
-  for as long as the marker lives: a day. Two systems do not commit together, whatever the order.
+  SET NX writes the marker, and then the process dies. For as long as the marker lives, here a
+  day, a redelivery skips an order that has no row. Two systems cannot commit together, in
+  whichever order they are written.
 destination: {name: orders.marker}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: setnx, key: messageId}

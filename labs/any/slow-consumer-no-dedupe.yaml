@@ -1,12 +1,13 @@
-summary: a consumer stalls on a message, a second consumer takes over, and the first resumes late
+summary: a consumer without a marker stalls on a message, a second consumer takes over, and the first resumes late
 destination: {name: orders.slow}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: no-dedupe}
 
 rabbitmq:
   lesson: |
-    The broker gives up a client whose heartbeats stay away, and hands its message to another one.
-    When the first wakes up it knows nothing of this and does its work: without a marker there are two rows for one order.
+    The broker drops a consumer that misses its heartbeats, and delivers the message to another
+    consumer. The first consumer wakes up, knows nothing of this, and continues its work. Without
+    a marker, the order gets two rows.
   steps:
     - {name: setup}
     - {name: producer}
@@ -16,8 +17,9 @@ rabbitmq:
 
 kafka:
   lesson: |
-    The group gives up a member whose heartbeats stay away, and its partition with everything uncommitted goes to another one.
-    When the first wakes up it knows nothing of this and does its work: without a marker there are two rows for one order.
+    The group drops a member that misses its heartbeats, and another member reads the partition
+    from the last committed offset. The first consumer wakes up, knows nothing of this, and
+    continues its work. Without a marker, the order gets two rows.
   steps:
     - {name: setup}
     - {name: producer}
@@ -27,8 +29,9 @@ kafka:
 
 rocketmq:
   lesson: |
-    The queue goes to the instance whose name sorts first, with everything whose offset the broker does not know.
-    When the first wakes up it knows nothing of this and does its work: without a marker there are two rows for one order.
+    The queue moves to the instance whose name sorts first, which reads from the last committed
+    offset. The first consumer wakes up, knows nothing of this, and continues its work. Without a
+    marker, the order gets two rows.
   steps:
     - {name: setup}
     - {name: producer}
@@ -38,8 +41,9 @@ rocketmq:
 
 pulsar:
   lesson: |
-    The broker closes the connection of a client that answers no ping, and hands its messages to another one. When the first
-    wakes up it knows nothing of this and does its work: without a marker there are two rows for one order.
+    The broker disconnects a consumer that answers no ping, and delivers its messages to another
+    consumer. The first consumer wakes up, knows nothing of this, and continues its work. Without
+    a marker, the order gets two rows.
   consumer: {design: no-dedupe, subscription-type: shared}
   steps:
     - {name: setup}

@@ -5,8 +5,9 @@ consumer: {design: transactional-dedupe}
 
 rabbitmq:
   lesson: |
-    The broker gives up a client whose heartbeats stay away, and hands its message to another one.
-    When the first wakes up it knows nothing of this and does its work: the marker shows it that it was done.
+    The broker drops a consumer that misses its heartbeats, and delivers the message to another
+    consumer. The first consumer wakes up, knows nothing of this, and continues its work. It finds
+    the marker, and skips the message.
   steps:
     - {name: setup}
     - {name: producer}
@@ -16,8 +17,9 @@ rabbitmq:
 
 kafka:
   lesson: |
-    The group gives up a member whose heartbeats stay away, and its partition with everything uncommitted goes to another one.
-    When the first wakes up it knows nothing of this and does its work: the marker shows it that it was done.
+    The group drops a member that misses its heartbeats, and another member reads the partition
+    from the last committed offset. The first consumer wakes up, knows nothing of this, and
+    continues its work. It finds the marker, and skips the message.
   steps:
     - {name: setup}
     - {name: producer}
@@ -27,8 +29,9 @@ kafka:
 
 rocketmq:
   lesson: |
-    The queue goes to the instance whose name sorts first, with everything whose offset the broker does not know.
-    When the first wakes up it knows nothing of this and does its work: the marker shows it that it was done.
+    The queue moves to the instance whose name sorts first, which reads from the last committed
+    offset. The first consumer wakes up, knows nothing of this, and continues its work. It finds
+    the marker, and skips the message.
   steps:
     - {name: setup}
     - {name: producer}
@@ -38,9 +41,9 @@ rocketmq:
 
 pulsar:
   lesson: |
-    The broker closes the connection of a client that answers no ping, and hands its messages to another one. When the first
-    wakes up it knows nothing of this and does its work: the marker shows it that it was done. The broker takes its late
-    acknowledgement without a word.
+    The broker disconnects a consumer that answers no ping, and delivers its messages to another
+    consumer. The first consumer wakes up, knows nothing of this, and continues its work. It finds
+    the marker, and skips the message. The broker accepts its late ack without an error.
   consumer: {design: transactional-dedupe, subscription-type: shared}
   steps:
     - {name: setup}

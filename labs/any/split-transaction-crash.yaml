@@ -1,7 +1,8 @@
 summary: a consumer commits its marker separately and dies before its business write
 lesson: |
-  The marker says that order-1001 was handled; the crash came before the work. The redelivery finds the
-  marker and skips what was never done: the message is lost although the broker delivered it twice.
+  The marker says that order-1001 was handled, but the crash came before the row. The redelivery
+  finds the marker, and skips work that was never done. The message is lost, although the broker
+  delivered it twice.
 destination: {name: orders.crash}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: split-transaction, key: messageId}

@@ -1,7 +1,7 @@
 summary: a consumer marks an order as paid with a conditional update and dies before the ack
 lesson: |
-  UPDATE ... WHERE status='WAIT_PAY' changes a row once. The redelivery of order-1001 changes nothing,
-  without any marker: the state of the row is the marker.
+  UPDATE ... WHERE status='WAIT_PAY' changes a row only once, so the redelivery of order-1001
+  changes nothing. The state of the row serves as the marker.
 destination: {name: orders.crash}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: state-machine, key: messageId}

@@ -1,7 +1,8 @@
 summary: a consumer dies after the effect, and its successor asks the service instead of repeating the effect
 lesson: |
-  The marker of order-1001 says "begun". The next consumer cannot know whether the text message went out, so it
-  asks the service, hears yes, and only writes the row. Compare two-phase-claim-resend, where the answer is no.
+  The marker of order-1001 says "begun", so the next consumer cannot know whether the text message
+  was sent. It asks the service, learns that it was, and only writes the row. Compare
+  two-phase-claim-resend, where the answer is no.
 destination: {name: orders.effect}
 messages: [order-1001, order-1002, order-1003]
 consumer: {design: two-phase-claim, key: messageId}
