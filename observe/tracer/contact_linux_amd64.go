@@ -22,7 +22,7 @@ func (r *recording) contact(c *call, l *loop) string {
 		if c.protocol() == "udp" {
 			return "sends a datagram"
 		}
-	case unix.SYS_SETITIMER, sysAlarm, unix.SYS_TIMER_CREATE, unix.SYS_TIMERFD_CREATE:
+	case unix.SYS_SETITIMER, sysAlarm, unix.SYS_TIMERFD_CREATE:
 		return "sets a timer"
 	case unix.SYS_SETSOCKOPT:
 		if c.arg(1) == unix.IPPROTO_IPV6 && c.arg(2) == unix.IPV6_V6ONLY && uint32(c.word(c.arg(3))) != 0 { // see noteFamilies

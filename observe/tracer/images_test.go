@@ -114,6 +114,15 @@ print(data.read().decode(), os.read(r, 9).decode(), os.eventfd_read(count), tcp.
 	}
 }
 
+func TestForkHasTheTimersOfItsImage(t *testing.T) {
+	forksOfPython(t, `import ctypes, signal
+libc, gone, timer = ctypes.CDLL('librt.so.1'), ctypes.c_void_p(), ctypes.c_void_p()
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGALRM])
+libc.timer_create(1, None, ctypes.byref(gone)), libc.timer_create(1, None, ctypes.byref(timer)), libc.timer_delete(gone)`+contact+
+		`print(libc.timer_settime(timer, 0, (ctypes.c_long * 4)(0, 0, 0, 1), None) or signal.sigwait([signal.SIGALRM]).name)`,
+	).expect(Stale, 0, "SIGALRM")
+}
+
 func TestForkKeepsItsProcessID(t *testing.T) {
 	forksOfPython(t, `import os, signal, subprocess, threading
 pid, ended = os.getpid(), threading.Event()
@@ -240,6 +249,7 @@ func TestForksOfRuntimes(t *testing.T) {
 	} {
 		t.Run(command[0], func(t *testing.T) {
 			f := newForkLab(t, command...)
+			f.Saving = 5 * time.Millisecond // rules out an image from before the runtime
 			f.expect(Stale, 0, "done")
 			f.expect(Stale, time.Hour, "done")
 		})

@@ -13,7 +13,6 @@ import (
 	"github.com/mqlab/mqlab/servicetest/judge"
 	"github.com/mqlab/mqlab/servicetest/progress"
 	"github.com/mqlab/mqlab/servicetest/run"
-	"github.com/mqlab/mqlab/servicetest/timing"
 )
 
 // forks decides whether the faults and their references may start the program as a fork; see tracer.Images. The survey, the
@@ -37,7 +36,7 @@ func (t *Test) mayFork() bool {
 }
 
 func (t *Test) newForks() *forks {
-	rules := tracer.ImageRules{Saving: leastSaving, Patience: timing.ShortPatience(&t.known.Profile), IsLog: moment.IsLog}
+	rules := tracer.ImageRules{Saving: leastSaving, Patience: run.Patience(t.Scenario), IsLog: moment.IsLog}
 	return &forks{Forks: launch.Forks{Images: tracer.NewImages(rules)}, report: t.Progress}
 }
 

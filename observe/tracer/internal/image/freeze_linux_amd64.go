@@ -20,6 +20,7 @@ type Image struct {
 	dir     string
 	threads []thread // the main thread comes first
 	files   []file
+	timers  []timer
 }
 
 // Process is a process that leads its group, and is about to be frozen.
@@ -41,6 +42,9 @@ func Freeze(p Process) (*Image, error) {
 	}
 	if err == nil {
 		err = requirePrivateMemory(p.PID)
+	}
+	if err == nil {
+		im.timers, err = describeTimers(im.puppet(im.group, p.PID), im.scratch)
 	}
 	if err == nil {
 		im.files, err = describeFiles(p)

@@ -25,6 +25,9 @@ func (im *Image) Revive(pid int, w World) (threads map[int]int, _ error) {
 	if err := im.move(main, w); err != nil {
 		return nil, err
 	}
+	for _, t := range im.timers {
+		t.create(main, im.scratch)
+	}
 	const asThread = unix.CLONE_VM | unix.CLONE_FS | unix.CLONE_FILES | unix.CLONE_SIGHAND | unix.CLONE_THREAD | unix.CLONE_SYSVSEM
 	threads = map[int]int{im.threads[0].id: pid}
 	for _, t := range im.threads[1:] {
@@ -37,7 +40,7 @@ func (im *Image) Revive(pid int, w World) (threads map[int]int, _ error) {
 		err = im.threads[i].restore(im.puppet(main.group, threads[im.threads[i].id]))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("copy a thread: %w", err)
+		return nil, fmt.Errorf("copy the threads and the timers: %w", err)
 	}
 	return threads, nil
 }

@@ -3,8 +3,9 @@
 import sqlite3
 from pathlib import Path
 
-import rabbit
 import warm  # noqa: F401
+
+import rabbit
 from shop import BUG, database
 
 log = Path("failures.log")

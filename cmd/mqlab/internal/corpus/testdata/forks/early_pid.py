@@ -4,8 +4,9 @@ import os
 import signal
 import sys
 
-import rabbit
 import warm  # noqa: F401
+
+import rabbit
 from shop import finish
 
 MAIN = os.getpid()

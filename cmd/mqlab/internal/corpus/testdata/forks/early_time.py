@@ -5,8 +5,9 @@ import sqlite3
 import time
 from datetime import datetime
 
-import rabbit
 import warm  # noqa: F401
+
+import rabbit
 from shop import BUG, database
 
 STARTED = time.time()

@@ -2,8 +2,9 @@
 
 import random
 
-import rabbit
 import warm  # noqa: F401
+
+import rabbit
 from shop import database
 
 db = database("payments (key PRIMARY KEY, id)")

@@ -45,3 +45,20 @@ cases:
       need listener
       start_postgres
       queue --header content-type=application/json -- java -jar "$TOOLS/listener/target/listener-1.jar"
+  java-kafka-plain:
+    why: The insert is idempotent, and the offsets follow it. Any error ends the program.
+    truth: {verdict: SAFE, conditions: [poison]}
+    run: |
+      compile Seats.java
+      start_postgres
+      kafka --topic orders --group seats --message "$ORDER" -- java Seats
+  flask-webhook:
+    why: The insert is idempotent, and a failed request gets a 500, so its caller retries.
+    truth: {verdict: SAFE}
+    run: |
+      start_postgres
+      mqlab test --retry --request "POST http://127.0.0.1:$HTTP_PORT/orders" --message "$ORDER" -- python seat_hook.py
+  asyncio-redis-count:
+    why: One script sets the marker and raises the count. Any error ends the program.
+    truth: {verdict: SAFE}
+    run: queue --server redis -- python seat_count.py
