@@ -112,9 +112,10 @@ func (c *chain) judge(prefixes judge.Prefixes) {
 	t, episodes := c.runner.test, c.episodes()
 	for ; c.judged < len(c.links) && !c.broken; c.judged++ {
 		l := c.links[c.judged]
-		found, equal := t.judge.Clear(episodes[:c.judged+1], prefixes)
-		if l.err != nil || t.paces.isRuledOut(l.pace) {
-			found, equal = nil, false
+		var found *judge.Finding
+		var equal bool
+		if l.err == nil && !t.paces.isRuledOut(l.pace) {
+			found, equal = t.judge.Clear(episodes[:c.judged+1], prefixes)
 		}
 		l.cleared, c.broken = found, !equal
 		if found != nil || !l.first { // a first link is never wasted

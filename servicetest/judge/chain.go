@@ -65,7 +65,7 @@ func Cover(prefixes, earlier, messages int) bool { return earlier+2*messages <= 
 // unless the fault is cleared.
 func (j *Judge) Clear(chain []run.Recording, prefixes Prefixes) (_ *Finding, equal bool) {
 	got := chain[len(chain)-1]
-	if got.End() == nil {
+	if cutShort := got.End() == nil || len(got.Sent) == 0; cutShort {
 		return nil, false
 	}
 	sent := len(got.Changes().Numbers)
