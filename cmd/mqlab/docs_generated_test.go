@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -31,7 +32,7 @@ func TestDocsGenerated(t *testing.T) {
 	root := newApp(nil, nil).root()
 	pages := map[string]string{
 		"catalogue.md":          cataloguePage(t),
-		"reference/commands.md": "# Commands\n\n`mqlab help COMMAND` prints these texts; for the whole text of `test`, run `mqlab test --help-all`. The [exit codes](exit-codes.md) have their own page.\n" + commandSections(t, root),
+		"reference/commands.md": "# Commands\n\n`mqlab help COMMAND` prints these texts; for the whole text of `test`, run `mqlab test --help-all`. Every command takes `--labs`. The [exit codes](exit-codes.md) have their own page.\n" + commandSections(t, root, map[string]bool{}),
 	}
 	for _, c := range root.Commands() {
 		if c.IsAdditionalHelpTopicCommand() {
@@ -71,17 +72,46 @@ func helpBlock(t *testing.T, c *cobra.Command) string {
 	return "```text\n" + strings.Trim(out.String(), "\n") + "\n```\n"
 }
 
-// commandSections returns the help of c and of its visible subcommands, without the
-// repeated table of exit codes.
-func commandSections(t *testing.T, c *cobra.Command) string {
+// commandSections returns the help of c and of its visible subcommands, without the repeated table of exit codes.
+// described has the flags that the page has explained so far.
+func commandSections(t *testing.T, c *cobra.Command, described map[string]bool) string {
 	t.Helper()
-	text := fmt.Sprintf("\n## %s\n\n%s", c.CommandPath(), strings.ReplaceAll(helpBlock(t, c), exit.Help(nil)+"\n", ""))
-	for _, sub := range c.Commands() {
+	help := withoutRepeatedFlags(strings.ReplaceAll(helpBlock(t, c), exit.Help(nil)+"\n", ""), described)
+	text := fmt.Sprintf("\n## %s\n\n%s", c.CommandPath(), help)
+	commands := slices.Clone(c.Commands())
+	slices.SortStableFunc(commands, func(a, b *cobra.Command) int { // the two jobs explain the flags that others share
+		jobs := []string{"test", "run"}
+		return slices.Index(jobs, b.Name()) - slices.Index(jobs, a.Name())
+	})
+	for _, sub := range commands {
 		if sub.IsAvailableCommand() {
-			text += commandSections(t, sub)
+			text += commandSections(t, sub, described)
 		}
 	}
 	return text
+}
+
+var (
+	commonHelp = regexp.MustCompile(`(?m)^  -h, --help .*\n|^\nGlobal Flags:\n.*\n|^\nUse ".*\n`)
+	flagHelp   = regexp.MustCompile(`(?m)^(?:  -\w,| {5}) (--[\w-]+).*\n(?: {9}.*\n)*`)
+)
+
+func withoutRepeatedFlags(help string, described map[string]bool) string {
+	var repeated []string
+	help = flagHelp.ReplaceAllStringFunc(commonHelp.ReplaceAllString(help, ""), func(flag string) string {
+		words := strings.Fields(flag)
+		if key := strings.Join(words, " "); !described[key] {
+			described[key] = true
+			return flag
+		}
+		repeated = append(repeated, "`"+words[0]+"`")
+		return ""
+	})
+	help = strings.Replace(help, "\nFlags:\n```", "```", 1)
+	if repeated != nil {
+		help += "\nAs above: " + strings.Join(repeated, ", ") + ".\n"
+	}
+	return help
 }
 
 const catalogueHead = `# The catalogue

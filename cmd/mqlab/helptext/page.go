@@ -11,7 +11,7 @@ import (
 // page writes a help page and records the first write error.
 type page struct {
 	w    io.Writer
-	seen map[string]string // maps a list of child keys to the first key that had them
+	seen map[string]string // maps a list of child keys, or a description, to the first key that had it
 	err  error
 }
 
@@ -93,19 +93,28 @@ func (p *page) schema(b []byte) error {
 		return fmt.Errorf("read the schema: %w", err)
 	}
 	p.seen = map[string]string{}
-	p.keys(0, root.Properties)
+	p.keys(0, "", root.Properties)
 	return p.err
 }
 
 // fewWords is the largest number of values listed after a key. Longer lists have their own table.
 const fewWords = 8
 
-func (p *page) keys(depth int, names describedNames) {
+// shortText is the length up to which a description is repeated instead of referred to.
+const shortText = 40
+
+func (p *page) keys(depth int, parent string, names describedNames) {
 	for _, n := range names {
 		if n.Deprecated {
 			continue
 		}
 		text := n.Description
+		explained := n.name + ": " + text
+		if p.seen[explained] != "" && len(text) > shortText && n.Properties == nil && n.Items == nil {
+			p.entry(2*depth, 16, n.name, "as in "+p.seen[explained])
+			continue
+		}
+		p.seen[explained] = parent
 		listValues := len(n.Enum) > 0 && len(n.Enum) <= fewWords && !strings.Contains(text, fmt.Sprint(n.Enum[0]))
 		if listValues {
 			text += ": " + strings.Trim(strings.ReplaceAll(fmt.Sprint(n.Enum), " ", ", "), "[]")
@@ -126,7 +135,7 @@ func (p *page) keys(depth int, names describedNames) {
 		p.entry(2*depth, 16, n.name, text)
 		if first == "" {
 			p.seen[same] = n.name
-			p.keys(depth+1, below)
+			p.keys(depth+1, strings.TrimPrefix(parent+"."+n.name, "."), below)
 		}
 	}
 }
