@@ -118,11 +118,14 @@ func (s *Images) choose(ctx context.Context, o Options, age Age) (*frozen, error
 	defer unlock()
 	f := s.current[age]
 	if expired := f != nil && age == Fresh && f.pause(o.Clock) > shelfLife; f == nil || expired {
-		if s.broken == nil {
-			s.broken = s.replace(ctx, o, age, nil)
-		}
 		if s.broken != nil {
 			return nil, s.broken
+		}
+		if err := s.replace(ctx, o, age, nil); err != nil {
+			if ctx.Err() == nil {
+				s.broken = err
+			}
+			return nil, err
 		}
 		f = s.current[age]
 	}

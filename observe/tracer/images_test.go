@@ -223,6 +223,17 @@ func TestNoImageOfAnUnusualStart(t *testing.T) {
 	})
 }
 
+func TestAnInterruptedImageIsTakenAgain(t *testing.T) {
+	f := forksOfPython(t, "import os, time\nwhile not os.path.exists('go'): time.sleep(0.01)"+contact)
+	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	defer cancel()
+	if _, err := f.fork(ctx, Stale, 0); err == nil {
+		t.Fatal("there is a fork of a start without a contact")
+	}
+	check(t, os.WriteFile("go", nil, 0o666))
+	f.expect(Stale, 0, "")
+}
+
 func TestNoForkOfAKilledImage(t *testing.T) {
 	f := forksOfPython(t, "import threading\nthreading.Thread(target=threading.Event().wait, daemon=True).start()"+contact)
 	f.expect(Stale, 0, "")

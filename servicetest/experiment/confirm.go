@@ -2,6 +2,7 @@ package experiment
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/mqlab/mqlab/evidence"
 	"github.com/mqlab/mqlab/observe/moment"
 	"github.com/mqlab/mqlab/servicetest/history"
+	"github.com/mqlab/mqlab/servicetest/judge"
 	"github.com/mqlab/mqlab/servicetest/progress"
 	"github.com/mqlab/mqlab/servicetest/run"
 	"github.com/mqlab/mqlab/servicetest/run/wait"
@@ -22,6 +24,9 @@ const repetitions = 3
 func (r *runner) confirm(ctx context.Context, l link) (*trial, error) {
 	t, e, pace := r.test, l.entry, l.entry.pace
 	first, err := r.firstTry(ctx, l)
+	if isForked(ctx) && errors.As(err, new(judge.RaceError)) {
+		first, err = r.confirmRace(ctx, e)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -35,6 +40,17 @@ func (r *runner) confirm(ctx context.Context, l link) (*trial, error) {
 	r.suspect(e)
 	t.Progress(progress.Progress{Phase: progress.Suspected, Name: e.fault.Name, Description: first.Result.Described(), Finding: first.Result})
 	return r.repeat(ctx, e, first)
+}
+
+// confirmRace takes a fault whose reference has lost work, perhaps as a fork. If real starts lose nothing, that loss still
+// rules out SAFE.
+func (r *runner) confirmRace(ctx context.Context, e *entry) (*trial, error) {
+	unforked, err := r.try(withRealStarts(ctx), e, e.pace)
+	if err != nil || unforked.Result.Fails() {
+		return unforked, err
+	}
+	r.test.doubtForks(ctx)
+	return notTried(e.fault, "a run without a fault has lost work once, but not when it was repeated without forks"), nil
 }
 
 // repeat returns the result of a fault that has failed once. A loop that counts its turns gets only one for each skip, so
@@ -56,6 +72,9 @@ func (r *runner) repeat(ctx context.Context, e *entry, first *trial) (*trial, er
 		}
 		isControl := len(again) == 1 && pace != wait.Fine && first.Result.Outcome == evidence.Lost
 		if next.Result.Fails() && (!isControl || next.Result.Outcome != evidence.Lost) {
+			if isForked(ctx) { // a fork may have failed in another way
+				first = next
+			}
 			r.with(func() { r.confirmed = append(r.confirmed, defectOf(first)) })
 			return first, nil
 		}

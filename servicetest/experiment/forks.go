@@ -52,7 +52,8 @@ func (t *Test) withForks(ctx context.Context, k run.Knowledge) context.Context {
 		return ctx
 	}
 	if err := t.tryForks(ctx, k); err != nil {
-		if f.off.Store(true); ctx.Err() == nil {
+		if ctx.Err() == nil { // otherwise a later survey may try again
+			f.off.Store(true)
 			f.explain("none, because %v", err)
 		}
 		return ctx
@@ -90,7 +91,7 @@ func (f *forks) close() {
 	if f == nil {
 		return
 	}
-	if f.Close(); !f.off.Load() {
+	if f.Close(); !f.off.Load() && f.Started() > 0 {
 		f.explain("%d in all", f.Started())
 	}
 }

@@ -88,6 +88,7 @@ func (p *pool) perform(ctx context.Context, t task) (run.Recording, error) {
 	r, err := p.performOnce(ctx, t)
 	if r.Unstarted && ctx.Err() == nil {
 		p.first.Say("faults", "the program has failed to start, so that run begins again")
+		t.unforked = true
 		r, err = p.performOnce(ctx, t)
 	}
 	if r.History != nil && err != nil {

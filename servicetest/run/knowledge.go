@@ -46,6 +46,7 @@ type Knowledge struct {
 	Edits       harm.Usual
 	Tallies     []string // see upkeep.tallies
 	Queue       store.Queue
+	Logs        []string // that are exempt, and that a run without a fault writes
 }
 
 // Surveyed reports whether the program has had messages.
@@ -61,6 +62,7 @@ func (r *running) knowledge() (k Knowledge, err error) {
 	k.Ledger, k.Clock, k.Waits, k.Background = new(r.Ledger.Knowledge()), r.Clock.Facts(), r.Waiter.Known, r.Profiler.Background
 	k.LastLine = ledger.Read(r.Ledger, func(records *ledger.Records) moment.Line { return records.Trials[0].Line })
 	k.RowsLast, k.Sending, k.EventServer = r.Prober.Retention.Lasted, r.Feeder.Took(), r.Prober.EventServer()
+	k.Logs = r.logs()
 	if r.data != nil {
 		k.Edits = r.data.Guard.Usual()
 	}

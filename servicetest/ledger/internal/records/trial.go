@@ -92,12 +92,14 @@ func (t *Trial) owns(m moment.Moment) bool {
 	})
 }
 
-// fed returns the messages of the latest attempt.
-// HasOpenWork reports whether a message of the trial is still owed, or was not done when the trial ended.
+// HasOpenWork reports whether the trial's fault is under way, or a message is owed, undone or among the dead letters.
 func (t *Trial) HasOpenWork() bool {
-	return t.Unfinished || slices.ContainsFunc(t.Messages, (*Message).open)
+	underWay := t.Index > 0 && len(t.Messages) > 0 && t.Span.Ended.IsZero()
+	isLeft := func(m *Message) bool { return m.open() || m.Ending.Discarded() }
+	return underWay || t.Unfinished || slices.ContainsFunc(t.Messages, isLeft)
 }
 
+// fed returns the messages of the latest attempt.
 func (t *Trial) fed() []*Message { return t.Messages[t.Fed:] }
 
 // lastMoment returns the end of the line, which is the place of a fault that has struck.

@@ -16,6 +16,10 @@ cases:
     why: A start books the order of the latest error again. An image has found no such order.
     truth: {verdict: NOT SAFE, hazard: errors, cause: retried, line: 'early_file.py:18'}
     run: BUG=books-again orders --fail-fast --ignore failures.log --skip instances -- python early_file.py
+  fork-dates-a-failure:
+    why: A start books the order of an earlier error again. An image has started before that error.
+    truth: {verdict: NOT SAFE, hazard: errors, cause: retried, line: 'late_file.py:18'}
+    run: orders --fail-fast --ignore failures.log --skip instances -- python late_file.py
   fork-drops-older:
     why: It drops the orders from before its start, such as a redelivery. An image has started before all of them.
     truth: {verdict: NOT SAFE, hazard: crash, cause: skipped, line: 'early_time.py:21', also: [acked-undone]}
