@@ -4,7 +4,5 @@ server=postgres
 packages=(pip dbos==3.9.0)
 setup='psql --username postgres --command "CREATE TABLE paid (id text); CREATE TABLE shipped (id text)"'
 request='POST http://127.0.0.1:PORT/orders'
-probe='postgres://postgres@127.0.0.1/postgres: SELECT id FROM paid'
 command=(python3 ./shop.py)
-probed=(--probe "${probe/paid/shipped}")
 faults=(--retry --ignore 'dbos.*')

@@ -4,4 +4,3 @@ broker=kafka
 packages=(maven org.apache.kafka:connect-{runtime,file}:4.3.1)
 command=(java -XX:TieredStopAtLevel=1 org.apache.kafka.connect.cli.ConnectStandalone ./worker.properties ./sink.properties)
 faults=(--allow duplicated)
-sandbox=(--only 'error at write')

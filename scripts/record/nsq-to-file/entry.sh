@@ -5,8 +5,6 @@ packages=(go github.com/nsqio/nsq@v1.3.0)
 # NSQ replaces a dependency, which works only inside its own module.
 build=(sh -c 'go build -C "$(go list -m -f {{.Dir}} github.com/nsqio/nsq)" -o "$PWD" ./apps/nsqd ./apps/nsq_to_file ./apps/to_nsq')
 send='echo task-{n} | ./to_nsq --nsqd-tcp-address 127.0.0.1:4150 --topic tasks'
-probe='exec: find done -type f -exec cat {} +'
 command=(./nsq_to_file --nsqd-tcp-address 127.0.0.1:4150 --topic tasks --output-dir 'done' --host-identifier test --sync-interval 500ms)
 flags=(--code github.com/nsqio/nsq)
-faults=(--allow duplicated)
-sandbox=(--probe "$probe") # the output is named like a log
+faults=(--allow duplicated --probe 'exec: find done -type f -exec cat {} +') # the output is named like a log

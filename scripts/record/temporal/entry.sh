@@ -7,5 +7,3 @@ variables=(TEMPORAL_VERSION_CHECK_DISABLED=1)
 before=(mkdir shipped)
 send="./conda/bin/temporal workflow start --address 127.0.0.1:7233 --task-queue orders --type Order --workflow-id task-{n} --input '\"task-{n}\"'"
 command=(python3 ./orders.py)
-probed=(--probe 'dir: shipped')
-sandbox=(--budget 20m)
