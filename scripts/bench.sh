@@ -3,7 +3,7 @@
 # Times two mqlab binaries in alternating order, and prints a Markdown table. The default jobs are start,
 # real, simulated and test. The job `catalogue` takes minutes for each pair, and needs all four brokers.
 # A job can also be a case of the corpus, such as stock-right, billing-right, saga-right or bullmq-append; that needs Go.
-# The job `sandbox` stands alone. It runs nine tests in the sandbox once, and remembers the old binary's figures.
+# The job `sandbox` stands alone. It runs twelve tests in the sandbox once, and remembers the old binary's figures.
 # PAIRS sets the number of pairs (default 9). Needs Bash 5, pip and RabbitMQ.
 set -euo pipefail
 export LC_ALL=C

@@ -59,6 +59,6 @@ cases:
       start_postgres
       mqlab test --retry --request "POST http://127.0.0.1:$HTTP_PORT/orders" --message "$ORDER" -- python seat_hook.py
   asyncio-redis-count:
-    why: One script sets the marker and raises the count. Any error ends the program.
-    truth: {verdict: SAFE}
+    why: One script sets the marker and raises the count. Any error ends the program, but a cancelled consumer waits for ever.
+    truth: {verdict: SAFE, conditions: [broker]}
     run: queue --server redis -- python seat_count.py
