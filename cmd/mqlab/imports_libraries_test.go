@@ -77,6 +77,7 @@ func libraries() map[string][]string {
 		"mqlab/sandbox/registry": {franz + "/pkg/sr", "github.com/bufbuild/protocompile", "google.golang.org/protobuf"},
 
 		"mqlab/observe/tracer/internal/entry": {"golang.org/x/sys"},
+		"mqlab/observe/tracer/internal/image": {"golang.org/x/sys"},
 		"mqlab/cmd/mqlab/internal/console":    {"github.com/spf13/cobra"},
 		"mqlab/cmd/mqlab/internal/exit":       {"github.com/spf13/cobra"},
 		"mqlab/cmd/mqlab/internal/testcmd":    {"github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/google/shlex"},

@@ -238,7 +238,7 @@ func TestNoForkOfAKilledImage(t *testing.T) {
 	f := forksOfPython(t, "import threading\nthreading.Thread(target=threading.Event().wait, daemon=True).start()"+contact)
 	f.expect(Stale, 0, "")
 	f.current[Stale].process.Kill()
-	f.expectRefusal(Stale, 0, "fork the image")
+	f.expectRefusal(Stale, 0, "could not be forked")
 }
 
 // Each runtime has threads of its own, which must go on collecting garbage and doing the work of a pool.

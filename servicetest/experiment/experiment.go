@@ -100,7 +100,7 @@ func (t *Test) Run(ctx context.Context) (_ *Result, err error) {
 	case ctx.Err() != nil, limited.Err() != nil && !t.compared:
 		h.Course.Interrupted, h.Course.OverBudget = true, ctx.Err() == nil
 		if t.lines.Sites == nil && wantsLines() {
-			h.NoLines = "the test was interrupted before an extra run had found them"
+			h.NoLines = "the test was interrupted before an extra run had found the lines"
 		}
 	case blocked:
 		h.Course.Obstacle = o.Error()

@@ -130,7 +130,7 @@ func (im *Image) Spawn() (pid int, _ error) {
 	main := im.puppet(im.group, im.group.id)
 	pid = int(main.call(unix.SYS_CLONE, unix.CLONE_PARENT|uint64(unix.SIGCHLD)))
 	if main.err != nil {
-		return 0, fmt.Errorf("fork the image: %w", main.err)
+		return 0, fmt.Errorf("the image could not be forked: %w", main.err)
 	}
 	child := im.puppet(im.group, pid)
 	_, child.err = im.group.awaitStop(pid)
@@ -138,7 +138,7 @@ func (im *Image) Spawn() (pid int, _ error) {
 	child.load(request{unix.SYS_PAUSE})
 	if err := cmp.Or(child.err, unix.Setpgid(pid, pid), unix.PtraceDetach(pid)); err != nil {
 		_ = unix.Kill(pid, unix.SIGKILL) // fails if it has ended
-		return 0, fmt.Errorf("release a fork of the image: %w", err)
+		return 0, fmt.Errorf("a fork could not leave its image: %w", err)
 	}
 	return pid, nil
 }
