@@ -27,6 +27,7 @@ jobs:
           - closed
           - kinds
           - findings
+          - forks
           - arrival
           - blind
           - speed

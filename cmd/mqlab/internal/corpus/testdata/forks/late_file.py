@@ -1,4 +1,4 @@
-"""Retries an order at once, but also logs it with the time. A start books the orders again that have failed before it."""
+"""Retries an order at once, but also logs it with the time. A start books an order again that has failed earlier."""
 
 import sqlite3
 import time
