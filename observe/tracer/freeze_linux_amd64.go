@@ -88,7 +88,8 @@ func freeze(ctx context.Context, o Options, rules ImageRules, changing []image.I
 	case <-ctx.Done():
 		err = context.Cause(ctx)
 	}
-	if r.process = p; err == nil {
+	r.process = p
+	if err == nil {
 		return r.frozen, nil
 	}
 	r.retire()

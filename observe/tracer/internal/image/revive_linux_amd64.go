@@ -19,7 +19,8 @@ type World struct {
 // them stopped. The image needs CAP_SYS_CHROOT, which the copy keeps only as root.
 func (im *Image) Revive(pid int, w World) (threads map[int]int, _ error) {
 	main := im.puppet(newGroup(pid), pid)
-	if main.err = unix.PtraceInterrupt(pid); main.err == nil {
+	main.err = unix.PtraceInterrupt(pid)
+	if main.err == nil {
 		_, main.err = main.awaitStop(pid)
 	}
 	if err := im.move(main, w); err != nil {
@@ -98,7 +99,8 @@ func openMailbox(p *puppet, scratch uint64) mailbox {
 
 // pass takes a new descriptor and closes it. The puppet has a copy of it during use.
 func (m mailbox) pass(own int, err error, use func(theirs uint64)) {
-	if m.err = cmp.Or(m.err, err); err != nil {
+	m.err = cmp.Or(m.err, err)
+	if err != nil {
 		return
 	}
 	defer unix.Close(own)
