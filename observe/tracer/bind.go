@@ -10,6 +10,8 @@ import (
 	"os"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/mqlab/mqlab/observe/tracer/internal/image"
 )
 
 // bind gives the program the TCP port that Options.Bind has chosen, and keeps a confined program on the loopback interface.
@@ -77,7 +79,7 @@ func (l *loop) onlyIPv6(c *call) bool {
 // reusePort sets SO_REUSEADDR. Otherwise the closed connections of an earlier experiment would block the port for a
 // minute of real time.
 func (l *loop) reusePort(c *call) {
-	if socket, err := copyDescriptor(l.threads[c.thread], int(int32(c.arg(0)))); err == nil { // or else the program reports it
+	if socket, err := image.CopyDescriptor(l.threads[c.thread], int(int32(c.arg(0)))); err == nil { // or else the program reports it
 		_ = unix.SetsockoptInt(socket, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1)
 		_ = unix.Close(socket)
 	}

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/mqlab/mqlab/observe/tracer/internal/image"
 )
 
 // longTimer matches the description of a timerfd that expires in 10 ms or more.
@@ -47,19 +49,8 @@ func shortenTimers(pid int, by lead) error {
 	})
 }
 
-// copyDescriptor returns the tracer's own descriptor for an open file of a process.
-func copyDescriptor(pid, number int) (int, error) {
-	process, err := unix.PidfdOpen(pid, 0)
-	if err != nil {
-		return 0, os.NewSyscallError("pidfd_open", err)
-	}
-	defer unix.Close(process)
-	file, err := unix.PidfdGetfd(process, number, 0)
-	return file, os.NewSyscallError("pidfd_getfd", err)
-}
-
 func shortenTimer(pid, number int, by time.Duration) error {
-	timer, err := copyDescriptor(pid, number)
+	timer, err := image.CopyDescriptor(pid, number)
 	if errors.Is(err, unix.EBADF) {
 		return nil // closed by now
 	} else if errors.Is(err, unix.EPERM) {

@@ -48,7 +48,7 @@ func describeFiles(p Process) (files []file, _ error) {
 			continue
 		}
 		text, noInfo := os.ReadFile(fmt.Sprintf("/proc/%d/fdinfo/%d", p.PID, number))
-		own, noCopy := copyDescriptor(p.PID, number)
+		own, noCopy := CopyDescriptor(p.PID, number)
 		if err := cmp.Or(noCopy, noName, noInfo); err != nil {
 			return nil, fmt.Errorf("inspect an open file: %w", err)
 		}
@@ -61,16 +61,6 @@ func describeFiles(p Process) (files []file, _ error) {
 		files = append(files, f)
 	}
 	return files, err
-}
-
-func copyDescriptor(pid, number int) (int, error) {
-	process, err := unix.PidfdOpen(pid, 0)
-	if err != nil {
-		return -1, os.NewSyscallError("pidfd_open", err)
-	}
-	defer unix.Close(process)
-	own, err := unix.PidfdGetfd(process, number, 0)
-	return own, os.NewSyscallError("pidfd_getfd", err)
 }
 
 // original is the tracer's view of an open file.

@@ -91,7 +91,7 @@ type mailbox struct {
 func openMailbox(p *puppet, scratch uint64) mailbox {
 	p.call(unix.SYS_SOCKETPAIR, unix.AF_UNIX, unix.SOCK_DGRAM, 0, scratch)
 	ends := p.word(scratch)
-	own, err := copyDescriptor(p.thread, int(ends>>32))
+	own, err := CopyDescriptor(p.thread, int(ends>>32))
 	p.err = cmp.Or(p.err, err)
 	p.call(unix.SYS_CLOSE, ends>>32)
 	return mailbox{p, scratch, own, uint64(uint32(ends))}
